@@ -59,7 +59,6 @@ impl Backoff {
     }
 
     /// The longest wait before attempt `number`.
-    #[must_use]
     pub fn longest(&self, number: u32) -> Span {
         if self.jitter == Jitter::Decorrelated { self.max } else { self.capped(number) }
     }

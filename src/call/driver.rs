@@ -123,7 +123,6 @@ struct Setback {
 
 impl Driver {
     /// A connection that asks `first` first, and fails over within `targets` in their order.
-    #[must_use]
     pub fn new(first: NodeId, targets: Arc<[NodeId]>, policy: Policy) -> Self {
         Self { targets, policy, current: first, home: None, operation: OpenOperation::default() }
     }

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use partita_host::Value;
 
 /// Returns the union of all siblings that were found, with one more element. A number counts as a set of one element.
-#[must_use]
 pub fn with_element(found: &Value, element: i64) -> Value {
     let mut elements = BTreeSet::from([element]);
     collect(found, &mut elements);

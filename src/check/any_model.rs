@@ -46,19 +46,16 @@ impl AnyModel {
     }
 
     /// Judges every object of the history, as [`linearizable`](super::linearizable()) does.
-    #[must_use]
     pub fn linearizable(&self, history: &History, budget: Budget) -> Linearizability {
         self.0.linearizable(history, budget)
     }
 
     /// Returns the object that a request is about, as [`Model::object`] does.
-    #[must_use]
     pub fn object(&self, request: &Request) -> Option<Key> {
         self.0.object_of(request)
     }
 
     /// Whether the model knows a request, as [`Model::supports`] says.
-    #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         self.0.has_operation(request)
     }

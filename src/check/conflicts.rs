@@ -4,7 +4,6 @@ use partita_host::Value;
 use partita_load::{History, Outcome};
 
 /// Returns the indices of the reads that returned siblings: values that the store could not order.
-#[must_use]
 pub fn conflicting_reads(history: &History) -> Vec<usize> {
     let is_conflicting = |&index: &usize| {
         let operation = &history.operations[index];

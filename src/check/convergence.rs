@@ -20,7 +20,6 @@ impl LiveReplicas {
     /// Returns the objects on which the replicas of a service disagree, ignoring replicas that an object is not assigned
     /// to. Versions are not compared, because replicas may number the same value differently. An empty log or set equals
     /// nil.
-    #[must_use]
     pub fn diverged(&self) -> Vec<Divergence> {
         let is_same = |a: &Value, b: &Value| a == b || (elements(a) == Some(&[]) && elements(b) == Some(&[]));
         let divergence = |key: Key| {
@@ -34,7 +33,6 @@ impl LiveReplicas {
     }
 
     /// As [`Self::diverged`], but infers from the history which objects are counters. A counter at 0 equals a missing one.
-    #[must_use]
     pub fn diverged_as_asked(&self, history: &History) -> Vec<Divergence> {
         let mut diverged = self.diverged();
         if diverged.iter().any(is_without_sum) {

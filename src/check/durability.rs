@@ -50,7 +50,6 @@ impl WriteAnomaly {
     }
 
     /// Links a lost write to the evidence that it is gone.
-    #[must_use]
     pub fn link(&self, history: &History) -> Link {
         let key = history.operations[self.write].request.key();
         let (words, final_state) = (self.evidence.clone(), self.final_state.clone());
@@ -76,14 +75,12 @@ impl WriteAnomaly {
 /// not lost. If older states appear for a while and the newer state then returns, the reads were stale and nothing is lost. An
 /// object that was used as two kinds of object is not judged. A counter has lost additions if it shows less than was
 /// acknowledged, and a log has lost appends if it has fewer copies of an element.
-#[must_use]
 pub fn lost_writes(history: &History, end: &LiveReplicas) -> WriteAnomalies {
     lost_writes_at(history, end, &|_| true, &|_| false, &|_| true)
 }
 
 /// As [`lost_writes`], for the objects that are judged. If a counter is too low, its suspect additions are the first to count as lost.
 /// Only the selected writes get evidence, because the sentences cost more than the check.
-#[must_use]
 pub fn lost_writes_at(
     history: &History,
     end: &LiveReplicas,
@@ -109,7 +106,6 @@ pub fn lost_writes_at(
 /// Finds resurrections at the end of a history. There are two kinds: some live replica holds a value or an element whose only
 /// writes failed; or all live replicas hold an older state although a client had read the write that replaced it, whatever that
 /// write's outcome. A replica that is merely behind resurrects nothing. Without a live replica there is no evidence.
-#[must_use]
 pub(super) fn resurrected(history: &History, end: &LiveReplicas) -> WriteAnomalies {
     let mut answer = WriteAnomalies::default();
     for (key, object) in known_objects(history, &|_| true) {

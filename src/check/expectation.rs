@@ -335,13 +335,11 @@ impl Finding {
     /// Judges an expectation in a phase of the run. Lost writes and bad reads count in the phase of their intended start;
     /// [`Phase::Always`] covers the whole history, including warm-up. If availability or latency misses its target before the
     /// first fault, the result is inconclusive rather than refuted: the steady state that the hypothesis assumes never held.
-    #[must_use]
     pub fn of(expectation: &Expectation, phase: Phase, evidence: &Evidence<'_>) -> Self {
         Self::of_final_state(expectation, phase, evidence, &LiveReplicas::from_reports(evidence.replicas))
     }
 
     /// As [`Self::of`], with `end` in place of the replicas of `evidence`.
-    #[must_use]
     pub fn of_final_state(
         expectation: &Expectation,
         phase: Phase,

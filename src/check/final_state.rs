@@ -55,7 +55,6 @@ pub(crate) struct ObjectCopy<'a> {
 impl LiveReplicas {
     /// Indexes the entries of one store's `live` replicas, ignoring [`Replica::elsewhere`]. `assigned` has at least their keys, each
     /// with the ascending indices of the replicas that are assigned it.
-    #[must_use]
     pub fn new(live: Vec<Replica>, assigned: Vec<(Key, Vec<usize>)>) -> Self {
         if live.is_empty() {
             return Self::default();
@@ -87,13 +86,11 @@ impl LiveReplicas {
     }
 
     /// Returns the replicas of several stores together.
-    #[must_use]
     pub fn of_stores(stores: Vec<Self>) -> Self {
         Self { stores: stores.into_iter().flat_map(|it| it.stores).collect() }
     }
 
     /// Whether no replica was alive.
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.stores.is_empty()
     }
@@ -120,7 +117,6 @@ impl LiveReplicas {
     }
 
     /// Returns the number of reported objects that are assigned to more than one live replica.
-    #[must_use]
     pub fn replicated_objects(&self) -> usize {
         self.keys().into_iter().filter(|&key| self.assigned(key).nth(1).is_some()).count()
     }
@@ -141,7 +137,6 @@ impl LiveReplicas {
     }
 
     /// Whether a live replica holds the object or is assigned it.
-    #[must_use]
     pub fn shows(&self, key: Key) -> bool {
         self.holders(key).next().is_some()
     }

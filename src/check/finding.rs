@@ -318,7 +318,6 @@ impl Finding {
         Self { witness: self.witness.renumbered(places), ..self }
     }
 
-    #[must_use]
     pub const fn is_refuted(&self) -> bool {
         matches!(self.verdict, Verdict::Refuted(_))
     }
@@ -329,7 +328,6 @@ impl Finding {
     }
 
     /// Returns the name in reports, such as `latency:shoppers`.
-    #[must_use]
     pub fn name(&self) -> String {
         self.subject.name.as_ref().map_or_else(|| self.check.clone(), |subject| format!("{}:{subject}", self.check))
     }

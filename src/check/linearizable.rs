@@ -146,7 +146,6 @@ where
 /// Judges every object of the history by the model that its requests imply: an [`AppendLog`] if elements were appended to it, a
 /// [`GrowOnlySet`] if they were inserted into it, a [`Counter`], a [`QueueModel`], a [`FencedLock`], otherwise a [`Register`].
 /// In all other respects this works like [`linearizable`].
-#[must_use]
 pub fn linearizable_as_asked(history: &History, budget: Budget) -> Linearizability {
     let mut judge = ObjectJudge::new(history, budget, budget, |request| request.key().is_some());
     let kinds = Kinds::of(history);

@@ -97,7 +97,6 @@ impl Recovery {
 
 /// Returns the requests that probe a client's liveness: for each object that the client used, its last read, or else a plain
 /// read.
-#[must_use]
 pub fn probes(history: &History, client: u32) -> Vec<Request> {
     let mut reads = BTreeMap::new();
     for operation in history.operations.iter().filter(|operation| operation.client == client) {

@@ -44,13 +44,11 @@ pub struct Quantiles {
 
 impl Metrics {
     /// The metrics of a window.
-    #[must_use]
     pub fn of(history: &History, windows: &Windows, phase: Phase) -> Self {
         Self::in_phase(history.operations.iter(), windows, phase)
     }
 
     /// Returns the metrics of a window for the client with this index in the history.
-    #[must_use]
     pub fn of_client(history: &History, windows: &Windows, phase: Phase, client: u32) -> Self {
         Self::in_phase(history.operations.iter().filter(|operation| operation.client == client), windows, phase)
     }
@@ -84,7 +82,6 @@ impl Metrics {
     }
 
     /// Also counts a number of operations that never started, as failed.
-    #[must_use]
     pub fn with_never_started(&self, count: usize) -> Cow<'_, Self> {
         let count = count as u64;
         match count {
@@ -94,20 +91,17 @@ impl Metrics {
     }
 
     /// Returns the number of answered operations, including those answered with "no".
-    #[must_use]
     pub const fn answered(&self) -> u64 {
         self.ok + self.no
     }
 
     /// Answered over invoked in parts per billion, rounded down; `None` without an operation.
-    #[must_use]
     pub fn availability(&self) -> Option<u64> {
         (self.invoked > 0).then(|| share_of(self.answered(), self.invoked))
     }
 
     /// Returns a quantile of latency (in parts per billion, at most [`BILLION`]) as an exact order statistic. An
     /// unanswered operation counts as infinitely slow.
-    #[must_use]
     pub fn latency(&self, quantile: u64) -> Option<Span> {
         let rank = share(self.invoked, quantile.min(BILLION)).max(1);
         let index = usize::try_from(rank - 1).ok()?;
@@ -115,13 +109,11 @@ impl Metrics {
     }
 
     /// Returns the latencies of the answered operations, from intended start to answer, in ascending order.
-    #[must_use]
     pub fn latencies(&self) -> &[Span] {
         &self.latencies
     }
 
     /// The latencies that reports show.
-    #[must_use]
     pub fn quantiles(&self) -> Quantiles {
         Quantiles {
             p50: self.latency(BILLION / 2),
@@ -133,7 +125,6 @@ impl Metrics {
     }
 
     /// How many took longer than `limit`, unanswered ones included.
-    #[must_use]
     pub fn slower_than(&self, limit: Span) -> u64 {
         self.invoked - self.latencies.partition_point(|&latency| latency <= limit) as u64
     }

@@ -14,7 +14,6 @@ pub(super) fn clause(history: &History, index: usize) -> Text {
 
 impl OperationMention {
     /// Describes an operation of a history.
-    #[must_use]
     pub fn new(history: &History, operation: &Operation) -> Self {
         let (invoked, completed) = (operation.invoked, operation.completed);
         let (times, failure) = match &operation.outcome {

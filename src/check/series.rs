@@ -22,7 +22,6 @@ pub struct Slice {
 }
 
 /// The history in slices of `width` (at least a nanosecond), from time 0 to the last intended start, without a gap.
-#[must_use]
 pub fn series(history: &History, width: Span) -> Vec<Slice> {
     let width = width.as_nanos().max(1);
     let slice_of = |operation: &Operation| operation.intended.as_nanos() / width;
@@ -49,7 +48,6 @@ pub fn series(history: &History, width: Span) -> Vec<Slice> {
 
 /// Returns the maximum of a step function in each slice of `width` (at least a nanosecond), from time 0 on. `steps`
 /// has the time and the new value of each change.
-#[must_use]
 pub fn greatest(steps: &[(Time, u64)], width: Span, slices: usize) -> Vec<u64> {
     let width = width.as_nanos().max(1);
     let (mut rest, mut now) = (steps, 0);
@@ -75,7 +73,6 @@ pub struct Traffic {
 
 /// Counts the messages of a trace in slices of `width` (at least a nanosecond), from time 0 to the last event.
 /// Messages from a node to itself do not count.
-#[must_use]
 pub fn traffic(trace: &Trace, width: Span) -> Traffic {
     let width = width.as_nanos().max(1);
     let slice_of = |fact: &Fact| usize::try_from(fact.time.as_nanos() / width).unwrap_or(usize::MAX);
@@ -109,7 +106,6 @@ pub struct Histogram {
 const PREFERRED: [u64; 10] = [100, 125, 160, 200, 250, 315, 400, 500, 630, 800];
 
 /// The latencies of some operations as a histogram.
-#[must_use]
 pub fn histogram(metrics: &Metrics) -> Histogram {
     let latencies = metrics.latencies();
     let never = metrics.invoked - metrics.answered();

@@ -44,13 +44,11 @@ pub struct Freshness {
 /// value is never stale, because it may have taken effect late. Siblings are stale if each of them is. A read of a
 /// log or a set is stale if it lacks an acknowledged element. An object that was used as two kinds of object is not
 /// judged.
-#[must_use]
 pub fn stale_reads(history: &History) -> Vec<StaleRead> {
     freshness(history).into_iter().filter_map(|freshness| freshness.stale).collect()
 }
 
 /// How fresh each answered read of a history was, by index.
-#[must_use]
 pub fn freshness(history: &History) -> Vec<Freshness> {
     let mut all = Vec::with_capacity(history.operations.len());
     let kinds = Kinds::of(history);

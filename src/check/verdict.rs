@@ -126,7 +126,6 @@ const SHOWN: usize = 60;
 impl Prefix {
     /// Describes the prefix in a few lines: its length and resulting state, some of the operations that cannot follow, and how
     /// many more there are. Says so if the budget ran out before the longest prefix was found.
-    #[must_use]
     pub fn story(&self, history: &History) -> Vec<String> {
         let Self { linearized, state_after, stuck } = self;
         let left = match state_after.char_indices().nth(SHOWN) {

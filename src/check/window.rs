@@ -96,7 +96,6 @@ pub struct Windows {
 impl Windows {
     /// Computes the windows of a run that includes the instant `duration`, from the intervals of its faults. Without
     /// faults the whole run is `before`.
-    #[must_use]
     pub fn new(warm_up: Time, duration: Time, faults: &[Interval], within: Span) -> Self {
         let mut windows = Self::with_deadlines(warm_up, duration, faults, within, Span::ZERO);
         let last = faults.iter().map(|fault| fault.end).max();
@@ -106,7 +105,6 @@ impl Windows {
 
     /// Computes windows whose `during` starts `reaction` after the start of each faulty period. Faults that overlap or touch form one
     /// period, which may start in the warm-up. If `within` is above zero, `after` has a window after each period.
-    #[must_use]
     pub fn with_deadlines(warm_up: Time, duration: Time, faults: &[Interval], within: Span, reaction: Span) -> Self {
         let run = Interval { start: warm_up, end: duration + Span::from_nanos(1) };
         let first = faults.iter().map(|fault| fault.start).min().unwrap_or(Time::MAX);
@@ -125,19 +123,16 @@ impl Windows {
     }
 
     /// Returns the time at the start of each faulty period that a phase leaves out, if there is any.
-    #[must_use]
     pub fn reaction_in(&self, phase: Phase) -> Option<Span> {
         (phase == Phase::During && !self.reaction.is_zero()).then_some(self.reaction)
     }
 
     /// Whether the window of a phase leaves the system some time to react or to recover.
-    #[must_use]
     pub fn starts_late(&self, phase: Phase) -> bool {
         self.reaction_in(phase).is_some() || phase == Phase::After && !self.within.is_zero()
     }
 
     /// The window in a sentence: "operations due ...".
-    #[must_use]
     pub fn words(&self, phase: Phase) -> Text {
         match self.reaction_in(phase) {
             Some(reaction) => text!("from {} into the faults", reaction),
@@ -148,7 +143,6 @@ impl Windows {
 
     /// The intervals of a phase, disjoint and in order; none if the phase has no instant.
     #[inline]
-    #[must_use]
     pub fn of(&self, phase: Phase) -> &[Interval] {
         match phase {
             Phase::Before => &self.before,
@@ -160,7 +154,6 @@ impl Windows {
 
     /// Whether the instant belongs to the phase.
     #[inline]
-    #[must_use]
     pub fn contains(&self, phase: Phase, time: Time) -> bool {
         match self.of(phase) {
             [only] => only.contains(time),

@@ -9,7 +9,6 @@ use partita_scenario::{Problem, Problems};
 
 /// Draws the problems, one after the other, with an empty line between them. Lines of the file longer than
 /// `width` columns are cut on both sides of what is underlined.
-#[must_use]
 pub fn render(problems: &Problems, width: usize, colour: bool) -> String {
     render_as(&Level::ERROR, problems, (width, colour))
 }

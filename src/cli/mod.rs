@@ -166,7 +166,6 @@ fn with_operands(command: clap::Command) -> clap::Command {
 ///     partita::cli::main(partita::scenario::Registry::standard())
 /// }
 /// ```
-#[must_use]
 #[expect(clippy::disallowed_methods, reason = "this is where the command line is read")]
 pub fn main(registry: Registry) -> ExitCode {
     // Use colours only if both streams are terminals, so that neither redirected results nor redirected errors get colour

@@ -60,13 +60,11 @@ impl CorpusEntry {
     pub const VERSION: u32 = 1;
 
     /// Creates the entry for a run of a scenario.
-    #[must_use]
     pub fn of_run(name: &str, scenario: &Scenario, run: &Run) -> Self {
         Self::new(name, scenario, (run.seed, Failure::of_run(run), run.digest().value(), run.events))
     }
 
     /// Creates the entry for a run from its row in a sweep.
-    #[must_use]
     pub fn of_row(name: &str, scenario: &Scenario, row: &Row) -> Self {
         Self::new(name, scenario, (row.seed, row.failure.clone(), row.digest, row.events))
     }
@@ -116,13 +114,11 @@ impl CorpusEntry {
     }
 
     /// Serializes the entry as one line of a corpus.
-    #[must_use]
     pub fn line(&self) -> String {
         serde_json::to_string(self).expect("entries are plain data")
     }
 
     /// Whether the entry was stored by this version of Partita, with this revision of the simulation.
-    #[must_use]
     pub fn is_of_this_version(&self) -> bool {
         self.partita == env!("CARGO_PKG_VERSION") && self.revision == Some(SIMULATION_REVISION)
     }
@@ -207,7 +203,6 @@ pub enum ReplayOutcome {
 /// Merges entries, keeping one per scenario and failure: the one with the lowest seed, then the newest version, then
 /// the fewest events. The result is sorted by name, scenario, failure and seed. It does not depend on the order of
 /// the input or on duplicates in it.
-#[must_use]
 pub fn merge(entries: impl IntoIterator<Item = CorpusEntry>) -> Vec<CorpusEntry> {
     let mut kept = BTreeMap::<EntryIdentity, CorpusEntry>::new();
     for entry in entries {

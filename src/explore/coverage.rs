@@ -29,7 +29,6 @@ pub struct Coverage {
 
 impl Coverage {
     /// Combines the coverage of rows, and compares it with the items that their runs could have covered.
-    #[must_use]
     pub fn of<'a>(rows: impl Iterator<Item = &'a Row>, coverable: &Covered) -> Self {
         let mut seen = BTreeMap::<(Aspect, String), Sight>::new();
         for row in rows {

@@ -50,7 +50,6 @@ pub struct CrashPoint {
 
 /// Why no process could be crashed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum CrashPointsError {
     /// A run was not possible.
     Run(RunError),

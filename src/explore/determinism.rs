@@ -174,7 +174,6 @@ fn hash_of(history: &History) -> u64 {
 }
 
 /// Returns the index of the first record in which two traces differ, ignoring provenance.
-#[must_use]
 pub fn first_difference(one: &Trace, other: &Trace) -> Option<usize> {
     let differs = one.records().iter().zip(other.records()).position(|(a, b)| a.fact != b.fact);
 

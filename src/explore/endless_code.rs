@@ -15,7 +15,6 @@ pub fn note_refutation(sentence: impl FnOnce() -> String) {
 }
 
 /// Prints why a run cannot go on, and returns the exit code with which the process has to end.
-#[must_use]
 pub fn report(explanation: &str) -> u8 {
     let refutation = REFUTATION.lock().unwrap_or_else(PoisonError::into_inner).take();
     let (message, verdict) = match refutation {

@@ -106,19 +106,16 @@ pub enum ExploreError {
 
 impl Exploration {
     /// How many runs were made.
-    #[must_use]
     pub fn runs(&self) -> u64 {
         self.levels.iter().map(|level| level.runs).sum()
     }
 
     /// Whether deviations were requested but none was possible, so that only the default run was explored.
-    #[must_use]
     pub fn is_without_choice(&self) -> bool {
         self.choices == 0 && self.levels.len() > 1
     }
 
     /// The number of runs with a verdict of this name.
-    #[must_use]
     pub fn count(&self, verdict: &str) -> u64 {
         self.verdicts.get(verdict).copied().unwrap_or(0)
     }

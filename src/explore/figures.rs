@@ -28,14 +28,12 @@ pub struct FigureMean {
 }
 
 /// If a column is a quantile of latency that is estimated from the operations of all runs together, returns its share and whether unanswered operations count.
-#[must_use]
 pub fn pooled_quantile(column: &str) -> Option<(f64, bool)> {
     let (thousandths, counts_unanswered) = FigureSpec::named(column.strip_suffix("_ns")?)?.pooled?;
     Some((f64::from(thousandths) / 1e3, counts_unanswered))
 }
 
 /// Returns the estimate of each figure that some run measured, in column order.
-#[must_use]
 pub fn figure_means<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence: f64) -> Vec<FigureMean> {
     let latencies = OnceCell::new();
     let figure = |column: &str| {
@@ -83,7 +81,6 @@ fn counts(row: &Row, column: &str, of_all: Option<&str>) -> Option<(u64, u64)> {
 impl FigureMean {
     /// Estimates the number of runs needed for an interval no wider than `width`. The width is absolute for a share,
     /// and relative to the mean for other figures. Returns `None` if the variance is unknown or the mean is zero.
-    #[must_use]
     pub fn runs_for_width(&self, width: f64, confidence: f64) -> Option<u64> {
         let width = if self.unit == Unit::Share { width } else { width * self.mean.value };
         let deviation = self.deviation.filter(|_| width > 0.0 && self.mean.low.is_finite())?;

@@ -21,7 +21,6 @@ const VACUOUS_RUNS: u64 = 64;
 
 /// The result of a hunt so far.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Hunt {
     /// The number of runs, including the one that failed.
     pub runs: u64,
@@ -49,7 +48,6 @@ pub struct Hunt {
 
 impl Hunt {
     /// Returns the failure of a run if a hunt looks for it. Availability and latency depend on the load, which most seeds change.
-    #[must_use]
     pub fn failure_of(run: &Run) -> Option<Failure> {
         let is_wanted =
             matches!(run.verdict.class()?, Class::Safety | Class::Crash | Class::Liveness) || run.only_reorders_tasks;
@@ -108,13 +106,11 @@ impl Hunt {
     }
 
     /// Whether the hunt has neither found a failure nor tested its expectations in at least half of its runs.
-    #[must_use]
     pub const fn is_inconclusive(&self) -> bool {
         self.found.is_none() && (self.runs == 0 || self.inconclusive * 2 > self.runs || self.is_unsupported)
     }
 
     /// Whether further seeds are pointless: the code cannot be simulated, or many runs had no check or no fault.
-    #[must_use]
     pub const fn is_hopeless(&self) -> bool {
         self.is_unsupported
             || self.runs >= VACUOUS_RUNS

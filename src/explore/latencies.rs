@@ -42,21 +42,18 @@ impl Latencies {
     }
 
     /// Returns the histogram of the answered operations.
-    #[must_use]
     pub fn counts(&self) -> Counts {
         let recorded = self.answered.iter_recorded();
         recorded.map(|value| (value.value_iterated_to(), value.count_at_value())).collect()
     }
 
     /// Returns the number of operations, including unanswered ones.
-    #[must_use]
     pub fn operations(&self) -> u64 {
         self.answered.len() + self.unanswered
     }
 
     /// The latency, in nanoseconds, that this share of the operations did not exceed; [`u64::MAX`] where the operation of that
     /// rank was never answered, `None` without an operation.
-    #[must_use]
     pub fn quantile(&self, share: f64) -> Option<u64> {
         let rank = (share * self.operations() as f64).max(1.0);
         let among_answered = rank / self.answered.len() as f64;
@@ -65,7 +62,6 @@ impl Latencies {
     }
 
     /// The share of the operations that were answered within each observed latency, ascending.
-    #[must_use]
     pub fn distribution(&self) -> Vec<(u64, f64)> {
         let (mut sum, all) = (0, self.operations() as f64);
         let step = |(latency, count): (u64, u64)| {
@@ -78,7 +74,6 @@ impl Latencies {
 
 /// Counts latencies in the same buckets as a histogram would. For the few operations of one run, sorting is cheaper
 /// than scanning a histogram.
-#[must_use]
 pub(super) fn counted(mut latencies: Vec<Span>) -> Counts {
     latencies.sort_unstable();
     let to_three_digits = Latencies::default().answered;
@@ -96,7 +91,6 @@ pub(super) fn counted(mut latencies: Vec<Span>) -> Counts {
 /// Writes histograms as an HdrHistogram log (version 1.3, each V2, deflated and in base64). Each histogram spans the
 /// time from 0 to `duration`. Its tag has no white space or commas, and an empty tag is omitted. HdrHistogram's tools
 /// show the untagged histogram by default.
-#[must_use]
 pub fn histogram_log<'a>(histograms: impl Iterator<Item = (String, &'a Latencies)>, duration: Span) -> Vec<u8> {
     let (mut log, mut serializer) = (Vec::new(), V2DeflateSerializer::new());
     let mut writer = IntervalLogWriterBuilder::new()

@@ -91,7 +91,6 @@ struct Target {
 
 impl FaultSearch {
     /// Starts a search from a result of [`Scenario::run`]. It has nothing to do if no check is refuted or the run has no faults.
-    #[must_use]
     pub fn new(run: &Run, limit: RepeatLimit) -> Self {
         let listed = run.resolved["faults"].as_array().map_or(0, Vec::len).min(run.faults.len());
         let candidates: FaultSet = (0..listed).filter(|&place| !run.faults[place].is_muted).gather();
@@ -127,14 +126,12 @@ impl FaultSearch {
     }
 
     /// The number of repeats that have been recorded.
-    #[must_use]
     pub const fn repeats(&self) -> usize {
         self.repeats
     }
 
     /// Returns the scenario file of the next repeat, or `None` if the search is over. Run it with its own seed, and pass the
     /// result to [`Self::record`].
-    #[must_use]
     pub fn next_repeat(&self) -> Option<Value> {
         let active = self.next_set()?;
         let mut file = self.resolved.clone();
@@ -192,7 +189,6 @@ impl FaultSearch {
     }
 
     /// Returns what is known so far about each refuted check, in the order of the checks.
-    #[must_use]
     pub fn results(&self) -> Vec<NeededFaults> {
         let result = |Target { index, knowledge, finding_without_faults, .. }: &Target| {
             let (smallest, alternative, others) = knowledge.partition();
@@ -215,7 +211,6 @@ impl FaultSearch {
 
     /// Runs the original scenario once more, so that its explanations suspect no fault that the repeats have cleared. Returns `None`
     /// if no explanation could change, or the bound allows no further run.
-    #[must_use]
     pub fn explain_again(&self, scenario: Scenario, seed: u64) -> Option<Run> {
         let cleared: BTreeMap<_, _> = self.targets.iter().filter_map(|it| Some((it.index, it.cleared()?))).gather();
         (!cleared.is_empty() && self.has_room()).then_some(())?;
@@ -290,7 +285,6 @@ fn is_same(one: &Check, other: &Check) -> bool {
 }
 
 /// Returns the faults that the explanation of a check names. The search tries them first.
-#[must_use]
 pub fn named_faults(run: &Run, check: &Check) -> BTreeSet<usize> {
     fn collect<'t>(text: &'t Text, ids: &mut BTreeSet<&'t str>) {
         for piece in text.pieces() {

@@ -28,13 +28,11 @@ pub enum FoundBy {
 
 impl FoundBy {
     /// Returns the search that the seeds of a scenario make.
-    #[must_use]
     pub fn seeds_of(scenario: &Scenario) -> Self {
         if scenario.is_deep() { Self::Hunt } else { Self::Run }
     }
 
     /// Returns the name of the command.
-    #[must_use]
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Hunt => "hunt",
@@ -62,19 +60,16 @@ pub struct StatedOrigin {
 
 impl Origin {
     /// `design` is the searched file, with the changes of `--set` and the included schedules.
-    #[must_use]
     pub fn new(design: &Document, search: FoundBy, seed: u64) -> Self {
         Self { design: without(design.self_contained(), &NOT_EMBEDDED), search, seed }
     }
 
     /// Returns the origin of a failure of a scenario that has no file of its own, such as a point of a sweep.
-    #[must_use]
     pub fn of_resolved(design: &Scenario, seed: u64) -> Self {
         Self { design: without(design.resolved.clone(), &NOT_EMBEDDED), search: FoundBy::seeds_of(design), seed }
     }
 
     /// Reads the origin of a file; `None` if it has no valid one.
-    #[must_use]
     pub fn stated_in(file: &Document) -> Option<StatedOrigin> {
         let mut field = file.tree().get(FIELD)?.to_value();
         let search = match field["search"].as_str()? {
@@ -89,19 +84,16 @@ impl Origin {
     }
 
     /// Returns the origin of a file, unless the file was edited.
-    #[must_use]
     pub fn of_unedited(file: &Document) -> Option<Self> {
         Self::stated_in(file).filter(|stated| !stated.is_edited).map(|stated| stated.origin)
     }
 
     /// Returns the origin of the failure that is shrunk from a run of a file: the file's own origin, or else the file itself.
-    #[must_use]
     pub fn of_shrunk(file: &Document, scenario: &Scenario, seed: u64) -> Self {
         Self::of_unedited(file).unwrap_or_else(|| Self::new(file, FoundBy::seeds_of(scenario), seed))
     }
 
     /// Returns the file of a failure with this origin. Any later change of the file counts as an edit.
-    #[must_use]
     pub fn written_into(&self, failure: &Value) -> Value {
         let mut field = json!({ "search": self.search.name(), "seed": self.seed });
         if let FoundBy::Weaknesses { finding } = &self.search {
@@ -119,7 +111,6 @@ impl Origin {
 
     /// Whether a file is a failure exactly as a search has written it, so that replacing it loses no work. Here a changed note, title or
     /// embedded design counts too. Files without a checksum show only the edits that change their run.
-    #[must_use]
     pub fn is_untouched(file: &Document) -> bool {
         if Self::of_unedited(file).is_none() {
             return false;
@@ -150,7 +141,6 @@ impl Origin {
 
     /// Whether a file is the design of a kept failure, apart from its prose and its layout. A migration gives that design the
     /// defaults of its time, so its stored form counts too.
-    #[must_use]
     pub fn has_design(kept: &Document, file: &Document) -> bool {
         let wanted = fingerprint(&file.self_contained());
         [kept.as_stored(), kept.tree().to_value()].iter().any(|form| fingerprint(&form[FIELD]["design"]) == wanted)
@@ -165,7 +155,6 @@ fn without(mut file: Value, names: &[&str]) -> Value {
 }
 
 /// Hashes all of a file but its white space. Stored files have this hash, so it must never change.
-#[must_use]
 pub fn checksum(file: &Value) -> String {
     format!("{:016x}", stable_hash_str(&file.to_string()))
 }

@@ -21,7 +21,6 @@ pub struct Moment {
 }
 
 /// The time series of runs whose buckets have this width, with intervals of this confidence.
-#[must_use]
 pub fn over_time<'a>(rows: impl Iterator<Item = &'a Row> + Clone, width: Span, confidence: f64) -> Vec<Moment> {
     let buckets = rows.clone().map(|row| row.series.len()).max().unwrap_or(0);
     let moment = |place: usize| {

@@ -58,7 +58,6 @@ pub struct PairedFigure {
 
 impl Paired {
     /// Pairs the rows of two scenarios by their seeds; rows without a partner are left out.
-    #[must_use]
     pub fn of<'a>(one: impl Iterator<Item = &'a Row>, other: impl Iterator<Item = &'a Row>, confidence: f64) -> Self {
         let one: BTreeMap<u64, &Row> = one.map(|row| (row.seed, row)).gather();
         let others = other.filter_map(|row| Some([*one.get(&row.seed)?, row]));
@@ -99,7 +98,6 @@ impl Paired {
     }
 
     /// Returns the number of seeds under which the two verdicts differ.
-    #[must_use]
     pub fn changed(&self) -> usize {
         self.verdicts.iter().filter(|((one, other), _)| one != other).map(|(_, seeds)| seeds.len()).sum()
     }

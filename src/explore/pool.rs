@@ -40,7 +40,6 @@ impl<'a> Pool<'a> {
     }
 
     /// Whether no further job may start.
-    #[must_use]
     pub fn is_cancelled(&self) -> bool {
         (self.is_cancelled)()
     }

@@ -136,7 +136,6 @@ fn column(figure: &Figure) -> String {
 }
 
 /// Returns the name of the figure in a column, without its subject and unit.
-#[must_use]
 pub fn figure_name(column: &str) -> &str {
     let name = column.rsplit('.').next().unwrap_or(column);
     name.strip_suffix("_ns").unwrap_or(name)
@@ -208,19 +207,16 @@ impl Failure {
 #[doc(hidden)]
 impl Failure {
     /// The check that decides a verdict. An early end comes first, since it is what leaves the other checks undecided.
-    #[must_use]
     pub fn deciding(verdict: Verdict, checks: &[Check]) -> Option<&Check> {
         checks.iter().filter(|check| check.verdict == verdict).min_by_key(|check| check.name != "completes")
     }
 
     /// Returns the name of the expectation or built-in check: `latency` for `latency:shoppers`.
-    #[must_use]
     pub fn kind(&self) -> &str {
         self.check.split_once(':').map_or(&self.check, |(kind, _)| kind)
     }
 
     /// Returns the service, client or fault that the check is about: `shoppers` for `latency:shoppers`.
-    #[must_use]
     pub fn subject(&self) -> Option<&str> {
         self.check.split_once(':').map(|(_, subject)| subject).or(self.service.as_deref())
     }
@@ -248,7 +244,6 @@ impl Row {
     pub const MARKS: [&'static str; 3] = [Self::NOT_JUDGED, Self::STARVED, "default_timeouts"];
 
     /// The row of a run.
-    #[must_use]
     pub fn new(index: u64, point: usize, run: &Run, detail: Detail) -> Self {
         let metrics = &run.metrics;
         let [latency, served] = within_run(run);
@@ -292,13 +287,11 @@ impl Row {
     }
 
     /// Whether the hypothesis held.
-    #[must_use]
     pub fn holds(&self) -> bool {
         self.verdict == Verdict::Holds.name()
     }
 
     /// The measure in the column of this name.
-    #[must_use]
     pub fn measure(&self, column: &str) -> Measure {
         self.figures.iter().find(|(name, _)| name == column).map_or(Measure::Nothing, |&(_, measure)| measure)
     }
@@ -311,14 +304,12 @@ impl Row {
     }
 
     /// The share of the operations that were answered, as in the figure `availability`; `None` without an operation.
-    #[must_use]
     pub fn availability(&self) -> Option<f64> {
         (self.due() > 0).then(|| self.answered as f64 / self.due() as f64)
     }
 
     /// Returns the operations that availability counts: those that were invoked, and those that waited too long for a session. A row
     /// has no field for the latter, so their number follows from the figure.
-    #[must_use]
     pub fn due(&self) -> u64 {
         let Measure::Share(share @ 1..) = self.measure("availability") else { return self.invoked };
         let over = |whole: u64| (u128::from(self.answered) * u128::from(BILLION) / u128::from(whole.max(1))) as u64;
@@ -327,7 +318,6 @@ impl Row {
 }
 
 /// Returns the columns of all figures that any of these runs measured, in order of first appearance.
-#[must_use]
 pub fn figure_columns<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Vec<&'a str> {
     let (mut columns, mut known) = (Vec::new(), BTreeSet::from(Row::MARKS));
     let names = rows.into_iter().flat_map(|row| &row.figures).map(|(name, _)| name.as_str());

@@ -18,7 +18,6 @@ pub struct Estimate {
 
 impl Estimate {
     /// How wide the interval is.
-    #[must_use]
     pub fn width(&self) -> f64 {
         self.high - self.low
     }
@@ -76,7 +75,6 @@ pub struct PairedCounts {
 
 impl PairedCounts {
     /// Returns the number of trials.
-    #[must_use]
     pub const fn trials(&self) -> u64 {
         self.both + self.first + self.second + self.neither
     }
@@ -84,7 +82,6 @@ impl PairedCounts {
     /// The rate under the second setting minus that under the first, with the interval that joins Wilson's of the two
     /// rates and allows for their correlation (Newcombe, Improved Confidence Intervals for the Difference between Binomial
     /// Proportions Based on Paired Data, Statistics in Medicine 17, 1998, method 10). `None` without a trial.
-    #[must_use]
     pub fn difference(&self, confidence: f64) -> Option<Estimate> {
         let Self { both, first, second, neither } = *self;
         let one = rate(both + first, self.trials(), confidence)?;
@@ -107,7 +104,6 @@ impl PairedCounts {
     /// Returns the two-sided p-value of McNemar's exact test (Note on the Sampling Error of the Difference between
     /// Correlated Proportions, Psychometrika 12, 1947). It is the probability that the discordant trials split at
     /// least this unevenly if both settings are equally good. It is not the probability that there is no difference.
-    #[must_use]
     pub fn p_value(&self) -> f64 {
         let (fewer, all) = (self.first.min(self.second), self.first + self.second);
         // Compute each binomial term from the previous one, in logarithms, because 2^-n would underflow.
@@ -122,7 +118,6 @@ impl PairedCounts {
 }
 
 /// How many trials make the interval of a rate no wider than `width`, if the rate stays what it is: at least one.
-#[must_use]
 pub fn trials_for_width(share: f64, width: f64, confidence: f64) -> u64 {
     fewest(1, |trials| {
         let successes = (share * trials as f64) as u64;
@@ -132,7 +127,6 @@ pub fn trials_for_width(share: f64, width: f64, confidence: f64) -> u64 {
 
 /// How many observations make Student's interval of a mean no wider than `width`, if their standard deviation stays what it
 /// is: at least two.
-#[must_use]
 pub fn observations_for_width(deviation: f64, width: f64, confidence: f64) -> u64 {
     fewest(2, |observations| {
         let n = observations as f64;
@@ -156,7 +150,6 @@ fn fewest(least: u64, is_wide: impl Fn(u64) -> bool) -> u64 {
 }
 
 /// Returns the standard deviation of at least two observations.
-#[must_use]
 pub(super) fn deviation(observations: &[f64]) -> f64 {
     let n = observations.len() as f64;
     let mean = observations.iter().sum::<f64>() / n;
@@ -166,7 +159,6 @@ pub(super) fn deviation(observations: &[f64]) -> f64 {
 
 /// Returns the mean of independent observations with Student's interval, or `None` if there are none. A single
 /// observation has an unbounded interval.
-#[must_use]
 pub fn mean(observations: &[f64], confidence: f64) -> Option<Estimate> {
     let n = observations.len() as f64;
     let value = (!observations.is_empty()).then(|| observations.iter().sum::<f64>() / n)?;
@@ -232,7 +224,6 @@ const FEW: f64 = 40.0;
 /// autoregression, as in N-Skart (Tafazzoli, Steiger and Wilson, IEEE Transactions on Automatic Control 56, 2011).
 /// The error is increased if the effective sample size is small. Returns `None` with too few observations for 20
 /// batches of 20.
-#[must_use]
 pub(super) fn batch_means(observations: &[f64]) -> Option<(f64, f64)> {
     let size = observations.len() / BATCHES;
     if size < SHORTEST_BATCH {
@@ -258,7 +249,6 @@ pub(super) fn batch_means(observations: &[f64]) -> Option<(f64, f64)> {
 }
 
 /// The interval of a mean with this standard error by batch means.
-#[must_use]
 pub fn batch_interval(mean: f64, error: f64, confidence: f64) -> Estimate {
     let half = student_quantile(1.0 - confidence, (BATCHES - 1) as f64) * error;
     Estimate { value: mean, low: mean - half, high: mean + half }

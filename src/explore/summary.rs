@@ -56,7 +56,6 @@ const QUANTILES: [f64; 4] = [0.5, 0.9, 0.99, 0.999];
 
 impl Summary {
     /// Summarizes rows, with intervals of the given confidence (between 0 and 1).
-    #[must_use]
     pub fn of<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence: f64) -> Self {
         let mut verdicts = BTreeMap::<String, u64>::new();
         let mut reached = BTreeMap::<String, u64>::new();
@@ -86,7 +85,6 @@ impl Summary {
 }
 
 /// The latencies of all runs together.
-#[must_use]
 pub fn pooled<'a>(rows: impl Iterator<Item = &'a Row>) -> Latencies {
     let mut pooled = Latencies::default();
     rows.for_each(|row| pooled.add_all(&row.latencies, row.due().saturating_sub(row.answered)));

@@ -41,7 +41,6 @@ impl Shard {
     pub const WHOLE: Self = Self { number: NonZeroU64::MIN, of: NonZeroU64::MIN };
 
     /// Part `number` of `of`; `None` unless 1 <= `number` <= `of`.
-    #[must_use]
     pub fn new(number: u64, of: u64) -> Option<Self> {
         let (number, of) = (NonZeroU64::new(number)?, NonZeroU64::new(of)?);
         (number <= of).then_some(Self { number, of })
@@ -100,13 +99,11 @@ pub struct Discord {
 
 impl Sweep {
     /// The number of runs in the whole sweep, over all shards; [`u64::MAX`] on overflow.
-    #[must_use]
     pub fn len(&self) -> u64 {
         (self.points.len() as u64).saturating_mul(self.seeds_per_point())
     }
 
     /// How many runs this shard has.
-    #[must_use]
     pub fn runs(&self) -> u64 {
         let Shard { number, of } = self.shard;
         self.len() / of.get() + u64::from(self.len() % of.get() >= number.get())
@@ -117,7 +114,6 @@ impl Sweep {
     }
 
     /// Whether there is nothing to run.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -173,7 +169,6 @@ impl Sweep {
     }
 
     /// Whether the runs of a seed are made twice. It does not depend on the grid, so that a sweep can grow.
-    #[must_use]
     pub fn is_rechecked(&self, seed: u64) -> bool {
         let is_drawn = |one_in: NonZeroU64| SplitMix64::new(seed).next_u64() % one_in == 0;
         self.recheck_one_in.is_some_and(|one_in| seed == self.seeds.start || is_drawn(one_in))
@@ -183,7 +178,6 @@ impl Sweep {
     pub const MOST_REPLICA_BUCKETS: u64 = 50_000_000;
 
     /// Whether the series are short enough to have columns for each replica.
-    #[must_use]
     pub fn has_room_for_replica_series(&self) -> bool {
         let Some(width) = self.detail.bucket_ns else { return true };
         let of_one_seed = self.points.iter().fold(0, |sum: u64, GridPoint { scenario, .. }| {

@@ -33,7 +33,6 @@ pub struct SequentialTest {
 impl SequentialTest {
     /// A test of a rate of at most `low` against one of at least `high`; 0 < `low` < `high` < 1. Each of the two answers is
     /// wrong with a probability of at most `error`.
-    #[must_use]
     pub fn new(low: f64, high: f64, error: f64) -> Self {
         let weights = [libm::log(high / low), libm::log((1.0 - high) / (1.0 - low))];
         Self { weights, bound: -libm::log(error), evidence: 0.0 }
@@ -46,7 +45,6 @@ impl SequentialTest {
     }
 
     /// The number of consecutive successes that decide the test.
-    #[must_use]
     pub fn straight_successes(&self) -> u64 {
         libm::ceil(self.bound / self.weights[0]) as u64
     }
@@ -93,7 +91,6 @@ pub struct Trial {
 
 impl Trial {
     /// A trial that has seen no run.
-    #[must_use]
     pub const fn new(test: SequentialTest) -> Self {
         Self { test, conclusive: 0, inconclusive: 0 }
     }
@@ -125,13 +122,11 @@ const QUARTERS: u64 = 4;
 
 impl Search {
     /// A search over the steps 0 to `steps`, at least 1.
-    #[must_use]
     pub const fn new(steps: u64) -> Self {
         Self { steps, tested: BTreeMap::new() }
     }
 
     /// How many points are tested at most.
-    #[must_use]
     pub fn points(&self) -> u64 {
         let first = QUARTERS.min(self.steps);
         let widest = self.steps.div_ceil(first);
@@ -140,7 +135,6 @@ impl Search {
 
     /// Returns the next point to test, or `None` once the cliff lies between neighbouring points or there is no
     /// cliff.
-    #[must_use]
     pub fn next(&self) -> Option<u64> {
         let first = QUARTERS.min(self.steps);
         let mut even = (0..=first).map(|quarter| self.steps * quarter / first);
@@ -159,7 +153,6 @@ impl Search {
     /// Returns the first point that is not tolerated, preceded by the tested point just below it. An untested point
     /// counts as tolerated, because nothing broke there. Returns `None` if the very first point is not tolerated, or
     /// all are.
-    #[must_use]
     pub fn cliff(&self) -> Option<(u64, u64)> {
         let above = *self.tested.iter().find(|(_, endurance)| !endurance.passes())?.0;
         let below = *self.tested.range(..above).next_back()?.0;
@@ -167,7 +160,6 @@ impl Search {
     }
 
     /// The result of each point so far, ascending.
-    #[must_use]
     pub const fn tested(&self) -> &BTreeMap<u64, Endurance> {
         &self.tested
     }
@@ -205,7 +197,6 @@ pub struct TestedPoint {
 
 impl TestedPoint {
     /// The point of a curve from the runs that decided it.
-    #[must_use]
     pub fn new<'a>(
         value: String,
         endurance: Endurance,
@@ -217,7 +208,6 @@ impl TestedPoint {
     }
 
     /// The most frequent failure among its refuted runs, if any.
-    #[must_use]
     pub fn gives_way(&self) -> Option<&FailureGroup> {
         self.summary.failures.iter().find(|group| group.failure.class != Verdict::Inconclusive.name())
     }
@@ -276,13 +266,11 @@ impl Scale {
     }
 
     /// How many steps there are.
-    #[must_use]
     pub const fn steps(&self) -> u64 {
         self.steps
     }
 
     /// The value at a step as a JSON text.
-    #[must_use]
     pub fn value(&self, step: u64) -> String {
         let [from, to] = self.ends;
         let number = from + (to - from) * i128::from(step) / i128::from(self.steps);

@@ -41,7 +41,6 @@ impl Termination {
     }
 
     /// Returns when [`Self::advance`] is due.
-    #[must_use]
     pub const fn next_check(&self) -> Time {
         self.next_check
     }

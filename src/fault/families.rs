@@ -59,7 +59,6 @@ effect makes the run inconclusive.
 ";
 
 /// The page `docs/reference/fault-families.md`.
-#[must_use]
 pub fn families_page() -> String {
     use std::fmt::Write as _;
     let mut page = INTRO.to_owned();

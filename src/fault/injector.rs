@@ -403,7 +403,6 @@ impl Injector {
     }
 
     /// Whether a rollout is draining a replica.
-    #[must_use]
     pub fn has_open_drain(&self) -> bool {
         self.faults.iter().any(Tracked::is_draining)
     }
@@ -433,7 +432,6 @@ impl Injector {
     }
 
     /// Returns the replica for which a rollout waits until it is ready, or waited when it ended.
-    #[must_use]
     pub fn awaited_replica(&self, id: &str) -> Option<NodeId> {
         match &self.faults.iter().find(|tracked| tracked.fault.id == id)?.hit {
             Some(Hit::Staged(hit)) => hit.awaited_replica(),
@@ -442,14 +440,12 @@ impl Injector {
     }
 
     /// Whether a later rollout of the same service has cancelled this one.
-    #[must_use]
     pub fn is_superseded(&self, id: &str) -> bool {
         let mut meant = self.faults.iter().filter(|tracked| tracked.fault.id == id);
         meant.any(|tracked| matches!(&tracked.hit, Some(Hit::Staged(hit)) if hit.is_superseded))
     }
 
     /// The report on each fault so far, in the order of the plan.
-    #[must_use]
     pub fn report(&self, simulation: &Simulation) -> Vec<FaultReport> {
         let report = |tracked: &Tracked| {
             let id = tracked.fault.host_id();
@@ -481,7 +477,6 @@ impl Injector {
 
     /// The plan with every choice made explicit, which replays to the same run under any seed. Faults that are muted or
     /// have not started are unchanged.
-    #[must_use]
     pub fn resolved(&self) -> Plan {
         let resolve = |tracked: &Tracked| {
             let mut fault = tracked.fault.clone();

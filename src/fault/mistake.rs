@@ -16,7 +16,6 @@ pub struct PlanError {
 
 /// An error in a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum PlanMistake {
     /// Another fault has this id.
     IdTaken,

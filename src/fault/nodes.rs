@@ -360,13 +360,11 @@ impl NodeEffect {
     }
 
     /// Whether it acts on a replica's process or disk, which clients do not have. Clients can crash, and then lose their state.
-    #[must_use]
     pub const fn needs_process(&self) -> bool {
         matches!(self.profile().targets, Targets::Replicas)
     }
 
     /// Whether it spares the clients of a zone, which have to observe its effect.
-    #[must_use]
     pub const fn spares_clients_of_zones(&self) -> bool {
         matches!(self.profile().targets, Targets::Replicas | Targets::Processes)
     }

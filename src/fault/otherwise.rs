@@ -47,20 +47,17 @@ impl Injector {
     }
 
     /// The id of a fault.
-    #[must_use]
     pub fn id(&self, number: usize) -> &str {
         &self.faults[number].fault.id
     }
 
     /// The start of a fault, if it has no trigger.
-    #[must_use]
     pub fn start_of(&self, number: usize) -> Option<Time> {
         self.faults[number].fault.start.instant()
     }
 
     /// The targets to try for a fault that starts while these nodes are active: each active candidate, if the fault hits one random
     /// replica; otherwise its own choice (`None`), if that can include an active node.
-    #[must_use]
     pub fn targets_among(&self, number: usize, active: &[NodeId], simulation: &Simulation) -> Vec<Option<NodeId>> {
         let targets = match &self.faults[number].fault.what {
             Effect::Nodes { whom: selector, .. } => selector.clone(),

@@ -95,7 +95,6 @@ pub(super) const FAMILIES: &[Family] = &[Family {
 
 impl PartitionShape {
     /// Its sides, in order; none if it is not made of sides.
-    #[must_use]
     pub fn groups(&self) -> Vec<&Group> {
         match self {
             Self::Groups(groups) => groups.iter().collect(),

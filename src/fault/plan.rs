@@ -72,7 +72,6 @@ pub enum Effect {
 
 impl Fault {
     /// A fault at an instant, which has to touch something and has no budget.
-    #[must_use]
     pub const fn new(id: String, what: Effect, at: Time, lasts: Option<Span>) -> Self {
         Self {
             id,
@@ -89,13 +88,11 @@ impl Fault {
     }
 
     /// When it ends, if that is known and before the run's end.
-    #[must_use]
     pub fn end(&self) -> Option<Time> {
         Some(self.start.instant()? + self.span()?)
     }
 
     /// Returns the id by which the host knows this fault.
-    #[must_use]
     pub fn host_id(&self) -> FaultId {
         FaultId(stable_hash_str(&self.id))
     }
@@ -127,31 +124,26 @@ impl Effect {
     }
 
     /// Its family's name in scenario files and reports.
-    #[must_use]
     pub const fn kind(&self) -> &'static str {
         self.profile().family
     }
 
     /// Whether it has an end of its own.
-    #[must_use]
     pub const fn ends_by_itself(&self) -> bool {
         matches!(self.profile().ends, FaultEnd::After(_) | FaultEnd::Turns(_))
     }
 
     /// Whether it needs a length, for its steps.
-    #[must_use]
     pub const fn needs_length(&self) -> bool {
         matches!(self.profile().ends, FaultEnd::Required)
     }
 
     /// Whether it takes its targets out: they are down, paused or cut off. A [`Keep`] limits their number.
-    #[must_use]
     pub const fn takes_out(&self) -> bool {
         self.profile().takes_out
     }
 
     /// Whether it waits for one message, from the start of the run.
-    #[must_use]
     pub const fn is_one_message(&self) -> bool {
         matches!(self, Self::Links(LinkEffect::Message(_)))
     }
@@ -166,7 +158,6 @@ impl Effect {
     }
 
     /// The time of the backup that it restores, if it restores one.
-    #[must_use]
     pub fn backup_taken(&self) -> Option<Time> {
         self.on_nodes()?.0.backup()
     }
@@ -174,7 +165,6 @@ impl Effect {
 
 impl Effect {
     /// Every node that it may hit in some run.
-    #[must_use]
     pub fn may_hit(&self, simulation: &Simulation) -> NodeSet {
         let of = |selector: &Selector| selector.candidates(simulation).into_iter().collect::<NodeSet>();
         match self {

@@ -25,7 +25,6 @@ pub struct Reaction {
 
 impl Reaction {
     /// Returns the reaction that follows a cue at a replica of a service after a delay.
-    #[must_use]
     pub const fn new(cue: Sign, service: String, delay: Span) -> Self {
         Self { cue, service, delay, has_placeholders: false, is_exclusive: false }
     }

@@ -232,7 +232,6 @@ impl Program {
     }
 
     /// The effect on a node in its turn.
-    #[must_use]
     pub const fn effect(&self) -> NodeEffect {
         match *self {
             Self::Pauses { .. } => NodeEffect::Pause,

@@ -31,7 +31,6 @@ pub struct Trigger {
 
 impl Start {
     /// The instant, if there is one.
-    #[must_use]
     pub const fn instant(&self) -> Option<Time> {
         match self {
             Self::At(at) => Some(*at),

@@ -52,7 +52,6 @@ impl AmbientClock {
 }
 
 /// The connection between runs and `partita-std`.
-#[non_exhaustive]
 pub struct Ambient;
 
 impl Ambient {
@@ -72,7 +71,6 @@ impl Ambient {
     }
 
     /// Whether runs are isolated.
-    #[must_use]
     pub fn is_enabled() -> bool {
         ISOLATION.get().is_some()
     }
@@ -104,13 +102,11 @@ impl Ambient {
     }
 
     /// Reads the monotonic clock of the node whose code runs; `None` outside an isolated run.
-    #[must_use]
     pub fn monotonic_nanos() -> Option<u64> {
         IS_ISOLATED.get().then(|| MONOTONIC.with(AmbientClock::read))
     }
 
     /// Reads the wall clock of the node whose code runs; `None` outside an isolated run.
-    #[must_use]
     pub fn wall_nanos() -> Option<u64> {
         IS_ISOLATED.get().then(|| WALL.with(AmbientClock::read))
     }

@@ -79,7 +79,6 @@ impl Default for HostSettings {
 
 /// Why a simulation cannot be built.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum BuildError {
     /// Two nodes or services have this name.
     NameTaken(String),
@@ -133,7 +132,6 @@ pub struct Builder {
 
 impl Builder {
     /// Returns an empty builder with one zone, [`ZoneId`] 0.
-    #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
             seed,

@@ -52,7 +52,6 @@ pub(crate) struct CurrentEvent {
 
 /// The reason why a simulation has ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum End {
     /// No events are pending.
     Quiet,

@@ -12,7 +12,6 @@ use crate::{MessageDeed, NodeId, Simulation, class};
 
 /// A message at the moment when it is sent.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct OutgoingMessage {
     /// Its sender.
     pub from: NodeId,

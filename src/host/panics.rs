@@ -11,7 +11,6 @@ use std::sync::{Once, OnceLock};
 
 /// A panic as its hook saw it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct SeenPanic {
     /// The message.
     pub message: String,
@@ -29,7 +28,6 @@ thread_local! {
 static SUPERSEDES: OnceLock<fn() -> bool> = OnceLock::new();
 
 /// Returns the message in the payload of a panic, or a placeholder if the payload is not a string.
-#[must_use]
 pub fn panic_message(payload: &(dyn Any + Send)) -> &str {
     let formatted = payload.downcast_ref::<String>().map(String::as_str);
     formatted.or(payload.downcast_ref::<&str>().copied()).unwrap_or("a panic without a message")
@@ -67,7 +65,6 @@ impl SeenPanic {
     }
 
     /// Returns the message of the panic that has not been taken yet.
-    #[must_use]
     pub fn pending_message() -> Option<String> {
         FIRST.with_borrow(|first| Some(first.as_ref()?.message.clone()))
     }
@@ -98,7 +95,6 @@ impl SeenPanic {
 
     /// Whether this thread has a panic that has not been taken yet.
     #[inline(always)]
-    #[must_use]
     pub fn is_pending() -> bool {
         HAS_PANICKED.get()
     }

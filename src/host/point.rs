@@ -28,7 +28,6 @@ pub struct Point {
 
 impl Point {
     /// Returns a point that is enabled for the whole run, with counts of zero.
-    #[must_use]
     pub const fn always(ppb: u64) -> Self {
         Self { ppb, start: Time::ZERO, stop: Time::MAX, passed: 0, taken: 0 }
     }

@@ -563,7 +563,6 @@ impl Simulation {
     }
 
     /// Returns the current simulated time.
-    #[must_use]
     pub fn now(&self) -> Time {
         self.core.agenda.now()
     }

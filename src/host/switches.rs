@@ -12,7 +12,6 @@ pub struct SwitchId(u64);
 
 impl SwitchId {
     /// The switch of this name.
-    #[must_use]
     pub fn new(name: &str) -> Self {
         Self(stable_hash_str(name))
     }
@@ -42,7 +41,6 @@ impl Simulation {
     }
 
     /// Returns the current load of a client, in parts per billion of its usual load.
-    #[must_use]
     pub fn load_ppb(&self, client: NodeId) -> u64 {
         let surges = &self.core.parts[client.0 as usize].overrides.surges;
         surges.iter().fold(Span::from_nanos(USUAL), |load, &(_, factor)| scale(load, factor)).as_nanos()

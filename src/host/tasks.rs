@@ -9,7 +9,6 @@ use crate::{NodeId, Simulation};
 
 /// A point that changes the order of tasks. No kind declares these points, so `chaos` and ordinary swarms do not draw them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum TaskPoint {
     /// The inputs of one instant are all delivered before any task runs.
     Collect,
@@ -36,7 +35,6 @@ impl TaskPoint {
 
 /// A step of a story that is no record of the trace, so that more logging leaves the digest as it is.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Remark {
     /// The time.
     pub at: Time,
@@ -65,7 +63,6 @@ pub enum RemarkKind {
 
 impl Internals<'_> {
     /// Whether the run keeps its trace, and with it remarks. The node's behaviour must not depend on it.
-    #[must_use]
     pub const fn keeps_remarks(&self) -> bool {
         self.core.trace.is_keeping()
     }
@@ -92,7 +89,6 @@ impl Simulation {
     }
 
     /// Returns a list in words of the unfinished tasks of a node, if it has any.
-    #[must_use]
     pub fn waiting_tasks(&self, node: NodeId) -> Option<String> {
         self.services.get(self.core.nodes[node.0 as usize].service as usize)?.waiting_tasks(node)
     }

@@ -6,7 +6,6 @@ use super::forms::{Forms, Syntax};
 use super::imported::Format;
 
 /// Whether the beginning of a file is JSON whose first object is a Jepsen event.
-#[must_use]
 pub fn begins_as_events(beginning: &[u8]) -> bool {
     let length = std::str::from_utf8(beginning).map_or_else(|error| error.valid_up_to(), str::len);
     let text = std::str::from_utf8(&beginning[..length]).unwrap_or_default();

@@ -46,19 +46,16 @@ impl Words {
     }
 
     /// Whether all values are integers, nil, and lists of integers.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.spelled.is_empty()
     }
 
     /// Returns the value that a number encodes, spelled as at its first occurrence in the history.
-    #[must_use]
     pub fn spelled(&self, number: i64) -> Option<&str> {
         self.spelled.get(&number).map(String::as_str)
     }
 
     /// Decodes a number. A string is returned without its quotes, and any other value as the history spells it.
-    #[must_use]
     pub fn text(&self, number: i64) -> String {
         let Some(spelled) = self.spelled(number) else { return number.to_string() };
         match Forms::new(spelled, 0).whole() {
@@ -68,13 +65,11 @@ impl Words {
     }
 
     /// Replaces each encoded number in a text with the value that it stands for.
-    #[must_use]
     pub fn tell(&self, text: &str) -> String {
         self.replace(text, str::to_owned)
     }
 
     /// As [`Self::tell`], but abbreviates long values.
-    #[must_use]
     pub fn tell_in_brief(&self, text: &str) -> String {
         self.replace(text, |word| in_brief(word, SHOWN))
     }

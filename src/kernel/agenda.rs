@@ -89,28 +89,24 @@ impl<E> Agenda<E> {
 
 impl<E, Q: Pending> Agenda<E, Q> {
     /// An empty agenda at time zero.
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
     /// The present instant: the time of the event popped last.
     #[inline]
-    #[must_use]
     pub fn now(&self) -> Time {
         self.now
     }
 
     /// How many events are still to happen.
     #[inline]
-    #[must_use]
     pub fn len(&self) -> usize {
         self.pending.len() - self.tombstones
     }
 
     /// Whether nothing is still to happen.
     #[inline]
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

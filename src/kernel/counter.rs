@@ -29,7 +29,6 @@ pub struct SplitMix64 {
 impl SplitMix64 {
     /// The generator whose state starts at `seed`.
     #[inline]
-    #[must_use]
     pub const fn new(seed: u64) -> Self {
         Self { state: seed }
     }
@@ -50,7 +49,6 @@ pub struct FateKey(u64);
 impl FateKey {
     /// The key of `purpose` in the run of `seed`. Each decision needs a purpose of its own: one purpose gives one word
     /// per link and ordinal.
-    #[must_use]
     pub const fn new(seed: u64, purpose: Purpose) -> Self {
         Self(finalise(finalise(seed) ^ purpose.id()))
     }

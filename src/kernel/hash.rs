@@ -55,7 +55,6 @@ pub struct StableHasher {
 
 impl StableHasher {
     /// A hasher that has read nothing.
-    #[must_use]
     pub const fn new() -> Self {
         Self { state: SEED }
     }
@@ -126,7 +125,6 @@ pub fn stable_hash<T: Hash + ?Sized>(value: &T) -> u64 {
 /// The hash of a text's UTF-8 bytes by [`StableHasher`]. It does not depend on how std hashes a `str`, so names that choose a random
 /// stream go through it.
 #[inline]
-#[must_use]
 pub const fn stable_hash_str(text: &str) -> u64 {
     fold(absorb_bytes(SEED, text.as_bytes()), FINISH)
 }

@@ -29,7 +29,6 @@ impl EventClass {
     ///
     /// # Panics
     /// If `number` is [`EventClass::COUNT`] or more.
-    #[must_use]
     pub const fn new(number: u8) -> Self {
         assert!(number < Self::COUNT, "an event class is a number below 16");
         Self(number)
@@ -59,7 +58,6 @@ impl EventKey {
     /// The key of an event; `None` if the sequence or the slot number does not fit, for a number that wrapped
     /// would silently reorder events.
     #[inline]
-    #[must_use]
     pub const fn new(time: Time, class: EventClass, sequence: u64, slot: u32) -> Option<Self> {
         if sequence > Self::MAX_SEQUENCE || slot > Self::MAX_SLOT {
             return None;

@@ -101,7 +101,6 @@ pub struct Streams {
 
 impl Streams {
     /// The streams of the run of `seed`; none is open.
-    #[must_use]
     pub fn new(seed: u64) -> Self {
         Self { key: expand(seed), opened: Table::new() }
     }

@@ -61,7 +61,6 @@ pub(super) fn require(condition: bool, otherwise: &'static str) -> Result<(), Sa
 
 impl Sampler {
     /// Always `span`. Takes no word.
-    #[must_use]
     pub const fn constant(span: Span) -> Self {
         Self(Distribution::Constant(span))
     }
@@ -85,7 +84,6 @@ impl Sampler {
     }
 
     /// A normal distribution; its part below zero becomes zero. By inversion, takes one word.
-    #[must_use]
     pub const fn normal(mean: Span, deviation: Span) -> Self {
         Self(Distribution::Normal { mean: mean.as_nanos() as f64, deviation: deviation.as_nanos() as f64 })
     }

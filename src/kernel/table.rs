@@ -28,26 +28,22 @@ const SPARSE_SLOTS: usize = 256;
 
 impl<K: Copy + Into<u64>, V> Table<K, V> {
     /// An empty table; it allocates at the first insertion.
-    #[must_use]
     pub const fn new() -> Self {
         Self { slots: Vec::new(), len: 0, shift: 0, key: PhantomData }
     }
 
     /// The number of entries.
-    #[must_use]
     pub const fn len(&self) -> usize {
         self.len
     }
 
     /// Whether there is no entry.
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
 
     /// The value of `key`.
     #[inline]
-    #[must_use]
     pub fn get(&self, key: K) -> Option<&V> {
         let slot = self.find(key.into())?;
         self.slots[slot].as_ref().map(|(_, value)| value)
@@ -108,7 +104,6 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
     }
 
     /// Every entry, in the order of the keys.
-    #[must_use]
     pub fn sorted(&self) -> Vec<(u64, &V)> {
         let mut entries: Vec<_> = self.slots.iter().flatten().map(|(key, value)| (*key, value)).collect();
         entries.sort_unstable_by_key(|&(key, _)| key);

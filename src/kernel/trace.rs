@@ -57,20 +57,17 @@ pub struct Trace {
 
 impl Trace {
     /// A trace that counts and hashes, and keeps nothing.
-    #[must_use]
     pub const fn counting() -> Self {
         Self { digest: Digest::new(), kept: None }
     }
 
     /// A trace that also keeps every record.
-    #[must_use]
     pub fn keeping() -> Self {
         Self { digest: Digest::new(), kept: Some(KeptRecords::default()) }
     }
 
     /// Whether records are kept. If not, labels are not looked at, and need not be put together.
     #[inline]
-    #[must_use]
     pub const fn is_keeping(&self) -> bool {
         self.kept.is_some()
     }
@@ -102,19 +99,16 @@ impl Trace {
 
     /// The digest of everything that was entered.
     #[inline]
-    #[must_use]
     pub const fn digest(&self) -> &Digest {
         &self.digest
     }
 
     /// The kept records by sequence number; none if only counted.
-    #[must_use]
     pub fn records(&self) -> &[Record] {
         self.kept.as_ref().map_or(&[], |kept| &kept.records)
     }
 
     /// The text of a record's label; empty for one of another trace.
-    #[must_use]
     pub fn label(&self, id: LabelId) -> &str {
         self.kept.as_ref().and_then(|kept| kept.labels.texts.get(id.0 as usize)).map_or("", |text| text)
     }
@@ -134,7 +128,6 @@ impl Trace {
     /// digest    u64, of the facts: see Digest
     /// checksum  u64, of all bytes before it: see StableHasher
     /// ```
-    #[must_use]
     pub fn encode(&self, header: &[u8]) -> Option<Vec<u8>> {
         let kept = self.kept.as_ref()?;
         let is_whole = kept.records.len() as u64 == self.digest.count();

@@ -40,7 +40,6 @@ impl Zipf {
     }
 
     /// How many ranks there are.
-    #[must_use]
     pub const fn count(&self) -> u64 {
         self.count
     }

@@ -19,7 +19,6 @@ const INTERVAL: u64 = 1_000_000_000;
 
 impl Rate {
     /// This many operations in `per`; `None` if that is no time.
-    #[must_use]
     pub const fn new(operations: NonZeroU64, per: Span) -> Option<Self> {
         if per.is_zero() { None } else { Some(Self { operations, per }) }
     }

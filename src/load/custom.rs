@@ -68,7 +68,6 @@ fn placeholder(name: &str) -> Result<BodyPart, String> {
 
 impl CustomOperation {
     /// Returns the template of requests with this name.
-    #[must_use]
     pub const fn new(name: String, body: RequestBody) -> Self {
         Self { name, body }
     }

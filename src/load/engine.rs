@@ -177,13 +177,11 @@ impl Load {
     }
 
     /// Whether the call with this tag belongs to this load.
-    #[must_use]
     pub const fn has_asked(&self, tag: u64) -> bool {
         tag >> u32::BITS == self.number as u64
     }
 
     /// Whether something is to be done by `now`.
-    #[must_use]
     pub fn is_due(&self, now: Time) -> bool {
         self.due.first_key_value().is_some_and(|(&(at, ..), _)| at <= now)
             || self.wakes_by_time.first().is_some_and(|&(at, ..)| at <= now)
@@ -365,13 +363,11 @@ impl Load {
     }
 
     /// How many operations have started and not ended.
-    #[must_use]
     pub const fn open(&self) -> usize {
         self.open
     }
 
     /// How many operations have ended.
-    #[must_use]
     pub const fn ended(&self) -> usize {
         self.recording.ended()
     }
@@ -384,7 +380,6 @@ impl Load {
     }
 
     /// The work of the guards of all clients.
-    #[must_use]
     pub fn guards(&self, now: Time) -> Vec<(NodeId, GuardAccount)> {
         self.clients.iter().flat_map(|client| client.guards(now).map(|account| (client.node, account))).collect()
     }

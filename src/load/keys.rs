@@ -26,7 +26,6 @@ pub enum Keys {
 
 impl Keys {
     /// How many there are.
-    #[must_use]
     pub fn count(&self) -> u64 {
         match self {
             Self::Single => 1,

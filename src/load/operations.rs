@@ -113,13 +113,11 @@ pub struct Mix {
 
 impl Mix {
     /// Operations of these weights; `None` if no weight is above zero, or their sum is beyond 2^64 - 1.
-    #[must_use]
     pub fn new(weights: &[(OperationKind, u64)]) -> Option<Self> {
         Self::of(weights.iter().map(|&(kind, weight)| (MixEntry::BuiltIn(kind), weight)).collect())
     }
 
     /// As [`Self::new`], with custom operations.
-    #[must_use]
     pub fn of(weights: Vec<(MixEntry, u64)>) -> Option<Self> {
         let mut total = 0u64;
         let mut entries = Vec::with_capacity(weights.len());

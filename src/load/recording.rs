@@ -40,7 +40,6 @@ pub struct Recording {
 
 /// An operation that was due and never started, because its client was down or had no free session.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct UnstartedOperation {
     /// The number of its client.
     pub client: u32,
@@ -199,7 +198,6 @@ impl Recording {
 #[doc(hidden)]
 impl Recording {
     /// Returns the endpoint of the operation of a client with this number.
-    #[must_use]
     pub fn endpoint(&self, client: u32, number: u64) -> Option<EndpointId> {
         self.endpoints.get(&(client, number)).copied()
     }
@@ -210,25 +208,21 @@ impl Recording {
     }
 
     /// Returns the target that answered an operation of the history, or else the one that was asked last.
-    #[must_use]
     pub fn replica_of(&self, operation: usize) -> Option<NodeId> {
         self.replicas.get(operation).copied().flatten()
     }
 
     /// Returns the number of attempts of each operation of the history.
-    #[must_use]
     pub fn attempts(&self) -> &[u32] {
         &self.attempts
     }
 
     /// Returns the idempotency key of an operation of the history.
-    #[must_use]
     pub fn idempotency_key(&self, operation: usize) -> Option<IdempotencyKey> {
         self.keys.get(operation).copied()
     }
 
     /// Returns the operations that [never started](Self::never_started).
-    #[must_use]
     pub fn unstarted(&self) -> &[UnstartedOperation] {
         &self.unstarted
     }

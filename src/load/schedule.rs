@@ -31,7 +31,6 @@ impl ScheduleSegment {
 
 impl RateSchedule {
     /// `rates` has strictly ascending instants, each with its arrivals per second. A linear schedule interpolates between them.
-    #[must_use]
     pub fn new(rates: &[(Time, f64)], is_linear: bool) -> Self {
         let mut segments: Vec<ScheduleSegment> = Vec::with_capacity(rates.len());
         for (place, &(start, rate)) in rates.iter().enumerate() {
@@ -44,20 +43,17 @@ impl RateSchedule {
     }
 
     /// Returns the expected number of arrivals up to an instant.
-    #[must_use]
     pub fn expected_by(&self, at: Time) -> f64 {
         let begun = &self.0[..self.0.partition_point(|segment| segment.start <= at)];
         begun.last().map_or(0.0, |segment| segment.expected_by(at))
     }
 
     /// Returns the instant from which operations arrive, or `None` if all rates are zero.
-    #[must_use]
     pub fn start(&self) -> Option<Time> {
         self.0.iter().find(|segment| segment.rate > 0.0 || segment.slope > 0.0).map(|segment| segment.start)
     }
 
     /// Returns the first of the instants before `end` that have the highest rate.
-    #[must_use]
     pub fn peak_before(&self, end: Time) -> Time {
         let begun = self.0.iter().rev().filter(|segment| segment.start < end);
         begun.max_by(|one, other| one.rate.total_cmp(&other.rate)).map_or(Time::ZERO, |segment| segment.start)

@@ -63,7 +63,6 @@ pub enum Workload {
 
 impl Workload {
     /// How many objects its operations concern.
-    #[must_use]
     pub fn objects(&self) -> u64 {
         match self {
             Self::Generated(generated) => generated.keys.count(),
@@ -113,7 +112,6 @@ pub struct ScriptedOperation {
 
 /// Why the settings of a load are invalid.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum LoadError {
     /// Two clients have this name.
     NameTaken(String),

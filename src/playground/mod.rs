@@ -27,7 +27,6 @@ thread_local! {
 
 /// Whether a panic at this moment refutes the run, as it would on the command line. The engine's panic hook asks, because WebAssembly
 /// cannot catch a panic.
-#[must_use]
 pub fn is_simulating() -> bool {
     IS_SIMULATING.get()
 }

@@ -13,7 +13,6 @@ use partita_scenario::{Document, Registry, Scenario, is_fault};
 /// Returns a strategy for scenarios with random load and faults on the given services. By default, one or two clients read and
 /// write a few keys, and up to three faults hit replicas and links. Most scenarios give their clients a driver, and half of them
 /// make calls over datagrams instead of TCP.
-#[must_use]
 pub fn any_scenario() -> AnyScenario {
     AnyScenario {
         services: Map::new(),

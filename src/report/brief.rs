@@ -31,7 +31,6 @@ const LEAST: usize = 13;
 
 /// Returns the part of the report that precedes the run: the title, the setting, and a question for the reader to
 /// predict.
-#[must_use]
 pub fn opening(scenario: &Scenario, seed: u64, audience: &Audience<'_>) -> String {
     let paint = Paint(audience.colour);
     let name = format!("{}, seed {seed}", audience.scenario);
@@ -58,7 +57,6 @@ pub fn opening(scenario: &Scenario, seed: u64, audience: &Audience<'_>) -> Strin
 }
 
 /// Returns the outcome of the run, fitted into the rest of the screen below the opening.
-#[must_use]
 pub fn outcome(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
     labelled_outcome(scenario, run, audience, "")
 }
@@ -69,7 +67,6 @@ pub(super) fn was_not_started(run: &Run) -> bool {
 }
 
 /// Like [`outcome`], and says which faults the failure needs, as found by repeating the run.
-#[must_use]
 pub fn outcome_with_needed(
     scenario: &Scenario,
     run: &Run,

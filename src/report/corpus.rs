@@ -24,7 +24,6 @@ pub struct Replayed {
 impl Replayed {
     /// Compares the replay with the saved run: refuted if its failure differs, and nondeterministic if the same
     /// version gives another digest.
-    #[must_use]
     pub const fn verdict(&self) -> Verdict {
         match self.replay.outcome {
             ReplayOutcome::Same | ReplayOutcome::AlikeByAnotherVersion => Verdict::Holds,
@@ -66,7 +65,6 @@ fn words(failure: Option<&Failure>) -> String {
 }
 
 /// Returns a line for each run, followed by the number of runs that match their saved results.
-#[must_use]
 pub fn corpus_story(replayed: &[Replayed]) -> String {
     let mut text = String::new();
     for one in replayed {
@@ -91,7 +89,6 @@ pub fn corpus_story(replayed: &[Replayed]) -> String {
 }
 
 /// Returns the results of the replays as one JSON document.
-#[must_use]
 pub fn corpus_document(replayed: &[Replayed], verdict: Verdict) -> Value {
     let failure = |failure: Option<&Failure>| {
         failure.map(|failure| json!({ "check": failure.name(), "class": failure.class, "anomaly": failure.anomaly }))

@@ -13,7 +13,6 @@ use super::values::integer;
 const NAMED: usize = 3;
 
 /// Returns the covered share of each aspect and some uncovered items as text. With `lists_all`, lists every item.
-#[must_use]
 pub fn coverage_story(coverage: &Coverage, lists_all: bool) -> String {
     let mut text = String::new();
     for aspect in Aspect::ALL {

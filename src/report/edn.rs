@@ -15,14 +15,12 @@ use partita_scenario::{Run, Scenario};
 /// their own session, so concurrent operations stay concurrent. An answer of "no" becomes `:fail` without its value,
 /// and a degraded read also gets `:error :degraded`. If the history has transactions, single reads, writes and
 /// appends become transactions too. Transfers between accounts are written as in Jepsen's bank test.
-#[must_use]
 pub fn history_edn(history: &History) -> String {
     events(history, &[], |_, Key(key)| key.to_string())
 }
 
 /// The events of a run's history, which name their store. With several stores the name of an object is `"store/key"`, so that
 /// other checkers tell them apart too.
-#[must_use]
 pub fn history_edn_of(scenario: &Scenario, run: &Run) -> String {
     let stores: Vec<String> = scenario.stores_of_clients().into_iter().map(|(_, store)| store).collect();
     let are_several = stores.iter().any(|store| *store != stores[0]);
@@ -36,7 +34,6 @@ pub fn history_edn_of(scenario: &Scenario, run: &Run) -> String {
 
 /// Writes an imported history as EDN with its original names and values, so that importing it again gives the same
 /// history.
-#[must_use]
 pub fn imported_edn(imported: &Imported) -> String {
     let name = |_, key: Key| imported.names.get(&key).cloned().unwrap_or_else(|| key.0.to_string());
     imported.words.tell(&events(&imported.history, &[], name))

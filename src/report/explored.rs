@@ -12,7 +12,6 @@ use super::failed_story;
 
 /// Returns the text report of an exploration with at most `bound` deviations. `files` has the file of each failure,
 /// if they were written.
-#[must_use]
 pub fn exploration_story(
     scenario: &str,
     bound: u32,
@@ -86,7 +85,6 @@ fn extent(found: &Exploration) -> String {
 }
 
 /// Returns the result of an exploration as one JSON document.
-#[must_use]
 pub fn exploration_document(scenario: &str, bound: u32, found: &Exploration, files: Option<&[String]>) -> Value {
     let level = |level: &DeviationLevel| json!({ "deviations": level.deviations, "runs": level.runs, "complete": level.is_complete });
     let failure = |(number, found): (usize, &FoundFailure)| {

@@ -10,13 +10,11 @@ use partita_scenario::{Run, Scenario};
 use super::values::integer;
 
 /// The lines of a history, each ended by a line feed.
-#[must_use]
 pub fn history_lines(history: &History) -> String {
     lines(history, &[], false)
 }
 
 /// The lines of a run's history, which name the service and the store of each operation.
-#[must_use]
 pub fn history_lines_of(scenario: &Scenario, run: &Run) -> String {
     lines(run.history(), &scenario.stores_of_clients(), scenario.has_partial_history())
 }

@@ -17,7 +17,6 @@ pub use super::values::{digest, integer, ratio, signed, with};
 const VERSION: u32 = 1;
 
 /// Returns the JSON document of a run. `scenario` is the scenario's name.
-#[must_use]
 pub fn document(scenario: &str, run: &Run) -> Value {
     let served = run.metrics.with_never_started(run.overdue.len());
     json!({

@@ -141,7 +141,6 @@ pub(super) const COLUMNS: [&str; 8] =
 
 /// `figures.csv`: a row for each figure at each point of a sweep. `runs_for_width` says how many runs it takes for an interval of the
 /// wanted width.
-#[must_use]
 pub fn figures_table(subject: SummarySubject<'_>, points: &[PointSummary]) -> String {
     let varied = VariedColumns::of_points(points);
     let mut table = CsvTable::new(varied.header(&["scenario"], &COLUMNS));

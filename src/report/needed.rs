@@ -15,7 +15,6 @@ const NAMED: usize = 6;
 const NOUNS: [(&str, &str); 2] = [("surge", "added load"), ("switch", "change")];
 
 /// Returns a statement for each group of checks with the same result. That of the check which decides the verdict comes first.
-#[must_use]
 pub fn needed_sentences(run: &Run, needed: &[NeededFaults]) -> Vec<String> {
     let mut ordered: Vec<_> = needed.iter().collect();
     ordered.arrange_by_key(|it| run.checks[it.check].verdict != run.verdict);

@@ -32,7 +32,6 @@ pub struct Pair<'a> {
 const SEEDS_SHOWN: usize = 12;
 
 /// The comparison as text.
-#[must_use]
 pub fn paired_story(pair: Pair<'_>, paired: &Paired) -> String {
     paired_changed(pair, &[], paired, true)
 }
@@ -191,7 +190,6 @@ pub fn paired_table(points: &[(Vec<(String, String)>, Paired)], confidence: f64)
 }
 
 /// The comparison as one JSON document.
-#[must_use]
 pub fn paired_document(pair: Pair<'_>, paired: &Paired) -> Value {
     let counts = &paired.holding;
     let holds = |held: u64| rate(held, paired.seeds, pair.confidence).as_ref().map(estimate);

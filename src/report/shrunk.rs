@@ -92,7 +92,6 @@ fn may_lack_repairing_traffic(shrunk: &Shrunk) -> bool {
 }
 
 /// Returns the explanation of the check that decided the verdict of a run, after the steps of the run if there are few.
-#[must_use]
 pub fn failed_story(run: &Run) -> String {
     let mut text = String::new();
     if steps(run, Vec::new()).len() <= FEW_STEPS {

@@ -45,7 +45,6 @@ pub struct Onlooker<'a> {
 const WIDEST: usize = 60;
 
 /// Both stories, a table of the figures that differ, and the verdicts.
-#[must_use]
 pub fn side_by_side(sides: [Side<'_>; 2], onlooker: &Onlooker<'_>) -> String {
     changed_beside(sides, [&[], &[]], true, onlooker)
 }
@@ -145,7 +144,6 @@ fn why_inconclusive(run: &Run) -> Option<String> {
 }
 
 /// One JSON document of both runs and the figures that differ.
-#[must_use]
 pub fn side_by_side_document(sides: [Side<'_>; 2]) -> Value {
     let [one, other] = sides;
     let figures = figures([one.run, other.run]);

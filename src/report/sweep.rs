@@ -17,7 +17,6 @@ use super::means;
 use super::values::{integer, nanos_or_never};
 
 /// A sweep as text.
-#[must_use]
 pub fn sweep_story(subject: SummarySubject<'_>, points: &[PointSummary]) -> String {
     sweep_text(subject, points, false, &[])
 }
@@ -148,7 +147,6 @@ fn holding(text: &mut String, subject: SummarySubject<'_>, summary: &Summary) {
 }
 
 /// A sweep as one JSON document.
-#[must_use]
 pub fn sweep_document(subject: SummarySubject<'_>, points: &[PointSummary], coverage: &Coverage) -> Value {
     let point = |point: &PointSummary| {
         let summary = &point.summary;

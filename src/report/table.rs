@@ -14,7 +14,6 @@ use super::json::digest;
 /// Returns `results.csv`: a header, and a row for each run. Every figure of any run gets a column. An empty cell
 /// means that there was nothing to measure, and `inf` that a wait never ended. `confidence` applies to the intervals
 /// of means within a run.
-#[must_use]
 pub fn results(runs: Runs<'_>, confidence: f64) -> String {
     let (mut measured, mut known) = (Vec::new(), BTreeSet::from(Row::MARKS));
     for row in runs.rows() {
@@ -72,7 +71,6 @@ const SERIES: [&str; 10] = [
 ];
 
 /// `series.csv`: a row for each bucket of time of each run.
-#[must_use]
 pub fn series(runs: Runs<'_>, bucket: Span) -> String {
     let varied = runs.varied();
     let of_replicas = runs.replica_columns();
@@ -115,7 +113,6 @@ const REQUESTS: [&str; 10] = [
 ];
 
 /// `requests.csv`: a row for each request of each run.
-#[must_use]
 pub fn requests(runs: Runs<'_>) -> String {
     let varied = runs.varied();
     let mut table = CsvTable::new(Runs::header(&varied, REQUESTS.into_iter().chain(Row::REQUEST_COLUMNS)));
@@ -159,7 +156,6 @@ pub struct Runs<'a> {
 impl<'a> Runs<'a> {
     /// Collects the rows of a scenario. `varied` has the JSON Pointers of the grid, and `values` their values at each
     /// point.
-    #[must_use]
     pub const fn new(
         scenario: &'a str,
         varied: &'a [String],

@@ -24,13 +24,11 @@ use super::visible::Paint;
 const SHOWN: usize = 6;
 
 /// The story of a run, on one screen.
-#[must_use]
 pub fn story(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
     opening(scenario, run.seed, audience) + &outcome(scenario, run, audience)
 }
 
 /// Returns the full text report of a run.
-#[must_use]
 pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
     details_with_needed(scenario, run, &[], audience)
 }

@@ -17,7 +17,6 @@ use super::values::{integer, nanos_or_never, plain as text_of};
 const BAR: f64 = 40.0;
 
 /// The curve and the cliff as text.
-#[must_use]
 pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult) -> String {
     let mut text = format!("{}: how much of {} is tolerated?\n\n", subject.scenario, tolerance.pointer);
     let width = tolerance.points.iter().map(|point| columns(&plain(point))).max().unwrap_or(0);
@@ -143,7 +142,6 @@ const COLUMNS: [&str; 11] = [
 ];
 
 /// `tolerance.csv`: a row for each point of the curve.
-#[must_use]
 pub fn tolerance_table(tolerance: &ToleranceResult) -> String {
     let quantiles = tolerance.points.iter().map(|point| point.summary.quantiles.as_slice()).max_by_key(|of| of.len());
     let names = quantiles.unwrap_or_default().iter().map(|&(share, _)| format!("{}_ns", name(share)));
@@ -174,7 +172,6 @@ fn interval(estimate: &Option<Estimate>) -> [String; 3] {
 }
 
 /// The curve and the cliff as one JSON document.
-#[must_use]
 pub fn tolerance_document(subject: SummarySubject<'_>, tolerance: &ToleranceResult) -> Value {
     let value = |at: usize| value_of(&tolerance.points[at]);
     json!({

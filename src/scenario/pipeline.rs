@@ -188,7 +188,6 @@ impl Scenario {
     }
 
     /// Probes the system, and returns whether no seed of its deep search could fail. An error of the probe is left to the first seed.
-    #[must_use]
     pub fn has_nothing_to_hunt(&self) -> bool {
         let Some(search) = &self.deep else { return false };
         self.profile(search).is_ok_and(|profile| deep::is_pointless(self, profile))

@@ -83,7 +83,6 @@ pub struct Declaration {
 
 /// What a service offers to consumer groups.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum GroupSource {
     Topic {
         partitions: u32,
@@ -669,7 +668,6 @@ impl Declaration {
     }
 
     /// Whether the watch of [`Protocol::order`] reports the values and transactions that crashes have destroyed.
-    #[must_use]
     pub const fn reports_destroyed_writes(&self) -> bool {
         self.reports_destroyed_writes
     }

@@ -220,7 +220,6 @@ fn longest(value: &Value) -> Option<Span> {
 }
 
 /// Returns the name of a kind in either of its forms, `"retry"` and `{ "retry": … }`.
-#[must_use]
 pub fn kind_of(element: &Value) -> &str {
     let key = || element.as_object()?.keys().map(String::as_str).find(|key| *key != "note");
     element.as_str().or_else(key).unwrap_or_default()
@@ -266,7 +265,6 @@ pub(super) enum Tier {
 }
 
 /// Whether `pointer` is `outer`, or leads into it.
-#[must_use]
 pub fn is_within(pointer: &str, outer: &str) -> bool {
     pointer.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
@@ -288,7 +286,6 @@ pub(super) fn edits(changes: &[Change]) -> Vec<Edit> {
 }
 
 /// Returns the smallest edits that turn one file into another. A list is replaced as a whole if its elements have moved.
-#[must_use]
 pub fn differences(old: &Value, new: &Value) -> Vec<Edit> {
     let mut edits = Vec::new();
     add_differences(old, new, "", &mut edits);

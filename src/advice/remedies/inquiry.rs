@@ -67,7 +67,6 @@ pub struct Advice<'a> {
 }
 
 impl Inquiry<'_> {
-    #[must_use]
     pub fn advice<'a>(&self, file: &FailingFile<'_>, design: Option<&'a FollowedDesign>) -> Advice<'a> {
         let programs = file.scenario.programs();
         let default_runs = (!programs.is_empty()).then_some(RUNS_WITH_PROGRAMS);

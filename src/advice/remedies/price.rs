@@ -236,7 +236,6 @@ impl Price {
 
 /// Returns the price of the second scenario against the first, from runs of both under each seed on `jobs` threads. Returns `None`
 /// if a run fails or `stop` is set.
-#[must_use]
 pub fn price_of(
     scenarios: [Scenario; 2],
     seeds: RangeInclusive<u64>,

@@ -56,13 +56,11 @@ pub enum Judge {
 
 impl Remedies {
     /// Returns the edits of a row for the searched design. After a review, its other edits concern only the scenario of the finding.
-    #[must_use]
     pub fn design_edits(&self, row: &Row) -> Vec<Edit> {
         if let Judge::Review(_) = self.judge { edits(&row.changes) } else { row.edits.clone() }
     }
 
     /// The number of seeds with which the unchanged scenario was run.
-    #[must_use]
     pub const fn seed_count(&self) -> u64 {
         self.seeds.end.wrapping_sub(self.seeds.start)
     }

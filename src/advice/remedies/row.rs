@@ -145,7 +145,6 @@ impl Row {
         Self { edits: edits(&changes), changes, ..Self::default() }
     }
 
-    #[must_use]
     pub fn label(&self) -> Label {
         if self.is_insufficient {
             return if self.miss.as_ref().is_some_and(NearMiss::is_undecided) {
@@ -162,7 +161,6 @@ impl Row {
     }
 
     /// Returns the seed that its evidence is about, if that is a single one.
-    #[must_use]
     pub fn only_seed(&self) -> Option<u64> {
         match (&self.seeds, &self.miss, &self.hunt) {
             (Some(runs), ..) => runs.only_seed,
@@ -174,7 +172,6 @@ impl Row {
         }
     }
 
-    #[must_use]
     pub fn is_trade_off(&self) -> bool {
         !self.harms().is_empty()
     }
@@ -186,7 +183,6 @@ impl Row {
     }
 
     /// Returns the harms, the worst first.
-    #[must_use]
     pub fn harms(&self) -> Vec<Harm> {
         let mut harms: Vec<_> = self.price.costs.iter().filter_map(|cost| self.harm_of(cost)).collect();
         harms.extend(self.price.checks.first().map(|_| Harm::DamagesData));
@@ -240,7 +236,6 @@ impl Row {
     }
 
     /// Whether it adds a resource or raises a limit, or makes an autoscaler use more replicas.
-    #[must_use]
     pub fn adds_capacity(&self) -> bool {
         self.changes.iter().any(|change| change.is_capacity) || self.price.has("replica_time")
     }
@@ -267,7 +262,6 @@ impl Harm {
         }
     }
 
-    #[must_use]
     pub fn of_regression(regression: &Regression) -> Self {
         match regression {
             Regression::Figure(cost) if cost.concern == Concern::Data => Self::DamagesData,
@@ -292,7 +286,6 @@ impl NearMiss {
     }
 
     /// Whether no check is refuted after the changes, so that they may be a remedy.
-    #[must_use]
     pub fn is_undecided(&self) -> bool {
         self.misses.iter().all(|miss| !miss.after.is_refuted())
     }
@@ -308,7 +301,6 @@ impl HuntResult {
         }
     }
 
-    #[must_use]
     pub const fn count(&self) -> u64 {
         self.seeds.end - self.seeds.start
     }

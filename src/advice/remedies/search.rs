@@ -117,7 +117,6 @@ pub struct RemedySearch {
 
 impl RemedySearch {
     /// Starts a search. `scenario` was read from `document` with `registry`, and `run` is a refuted run of it.
-    #[must_use]
     pub(super) fn new(
         document: &Document,
         registry: &Registry,

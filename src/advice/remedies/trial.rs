@@ -122,7 +122,6 @@ pub struct Trial {
 
 impl Trial {
     /// Makes the run. Returns `None` if the changed scenario is invalid or was cancelled.
-    #[must_use]
     pub fn run(&self) -> Option<Outcome> {
         let (_, mut scenario) = self.original.edited(&self.edits)?;
         if let Some((operations, strain)) = &self.without_faults {

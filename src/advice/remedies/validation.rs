@@ -32,14 +32,12 @@ pub enum LongerTest {
 }
 
 impl LongerTest {
-    #[must_use]
     pub const fn decided(&self) -> Option<&LongerRun> {
         if let Self::Decided(run) = self { Some(run) } else { None }
     }
 }
 
 impl Validation {
-    #[must_use]
     pub fn fails_longer_faults(&self) -> bool {
         self.longer.decided().is_some_and(|longer| !longer.holds)
     }

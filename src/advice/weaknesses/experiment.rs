@@ -253,12 +253,10 @@ impl Experiment {
         self.stage == Stage::Long || self.mode == Mode::Hunt
     }
 
-    #[must_use]
     pub fn endpoint(&self) -> Option<&str> {
         if let Target::Endpoint(name) = &self.target { Some(name) } else { None }
     }
 
-    #[must_use]
     pub const fn service(&self) -> Option<usize> {
         if let Place::Service(service) = self.place { Some(service) } else { None }
     }

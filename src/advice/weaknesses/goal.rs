@@ -100,7 +100,6 @@ impl Scope {
         Self { client: Some(facts.clients[client].name.clone()), selector: FlowSelector::All, flows }
     }
 
-    #[must_use]
     pub fn of_flow(facts: &DesignFacts, index: usize) -> Self {
         let flow = &facts.flows[index];
         Self {
@@ -110,7 +109,6 @@ impl Scope {
         }
     }
 
-    #[must_use]
     pub fn endpoint(&self) -> Option<&str> {
         match &self.selector {
             FlowSelector::All => None,

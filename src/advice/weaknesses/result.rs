@@ -443,7 +443,6 @@ impl Weakness {
     }
 
     /// Whether it fails the review.
-    #[must_use]
     pub fn is_open(&self) -> bool {
         self.level == Level::Weakness && !self.is_accepted
     }
@@ -451,7 +450,6 @@ impl Weakness {
 
 impl ExperimentReport {
     /// Whether the review is inconclusive for lack of it.
-    #[must_use]
     pub const fn is_missing(&self) -> bool {
         match self.obstacle {
             None | Some(Obstacle::NoEffect | Obstacle::Needless) => false,
@@ -460,7 +458,6 @@ impl ExperimentReport {
         }
     }
 
-    #[must_use]
     pub const fn was_made(&self) -> bool {
         matches!(self.obstacle, None | Some(Obstacle::NoEffect))
     }
@@ -472,7 +469,6 @@ impl Review {
     }
 
     /// Returns the experiment of a finding's scenario.
-    #[must_use]
     pub fn trigger_of(&self, finding: &Weakness) -> Option<&Experiment> {
         finding.triggers.first().map(|&index| &self.experiments[index].experiment)
     }
@@ -482,7 +478,6 @@ impl Review {
         self.findings.iter().filter(|other| other.merged_into.as_ref() == Some(&finding.id))
     }
 
-    #[must_use]
     pub fn answer(&self, question: Question) -> Answer {
         let findings = self.findings.iter().filter(|finding| finding.id.question == question);
         let gravest = findings.filter(|it| it.id.mechanism != Mechanism::Transition).map(|it| it.level).min();
@@ -500,7 +495,6 @@ impl Review {
     }
 
     /// Whether all experiments were made, and no finding is unclear unless it is accepted.
-    #[must_use]
     pub fn is_conclusive(&self) -> bool {
         self.experiments.iter().any(|experiment| !experiment.questions.is_empty())
             && !self.experiments.iter().any(ExperimentReport::is_missing)
@@ -508,7 +502,6 @@ impl Review {
     }
 
     /// Returns 1 for a weakness that is not accepted, else 3 if the review is inconclusive, and else 0.
-    #[must_use]
     pub fn exit_code(&self) -> u8 {
         match self.findings.iter().any(Weakness::is_open) {
             true => 1,

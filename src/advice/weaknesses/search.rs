@@ -65,7 +65,6 @@ pub struct WeaknessSearch {
 
 impl WeaknessSearch {
     /// Makes the control run of a design. `scenario` is the one that `document` describes.
-    #[must_use]
     pub fn new(document: &Document, registry: &Registry, scenario: &Scenario, seed: u64, budget: u64) -> Self {
         let search = Self::with_peaks(Peaks::Held, document, registry, scenario, seed, budget);
 
@@ -122,7 +121,6 @@ impl WeaknessSearch {
     }
 
     /// Returns a round budget under which all experiments are made.
-    #[must_use]
     pub fn events_needed(&self) -> u64 {
         let exact = self.cumulative_costs().pop().unwrap_or(0);
         let unit = 10_u64.pow(exact.max(10).ilog10() - 1);
@@ -130,13 +128,11 @@ impl WeaknessSearch {
     }
 
     /// Returns the number of the experiments that the budget allows, and of all.
-    #[must_use]
     pub fn affordable(&self) -> (usize, usize) {
         (self.cumulative_costs().partition_point(|&cost| cost <= self.budget), self.experiments.len())
     }
 
     /// Returns the scenario of the longest experiment, by whose memory a pool has to be sized.
-    #[must_use]
     pub fn longest_scenario(&self) -> Option<Scenario> {
         let control = self.control.as_ref().ok()?;
         let longest = self
@@ -150,7 +146,6 @@ impl WeaknessSearch {
     }
 
     /// Makes the experiments. After a cancellation, the findings so far are returned, as unclear unless they were confirmed.
-    #[must_use]
     pub fn run(&self, pool: &Pool<'_>, accepted: &[String], mut watch: impl FnMut(Progress)) -> Review {
         let (affordable, others) = self.experiments.split_at(self.affordable().0);
         let mut conducted = self.conduct(affordable, pool, &mut watch);

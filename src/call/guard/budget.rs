@@ -27,7 +27,6 @@ impl Default for RetryBudget {
 
 impl RetryBudget {
     /// A budget of a share of the requests, in parts per billion, and of `at_least` retries a second, both counted `over` this time.
-    #[must_use]
     pub const fn new(share_ppb: u64, at_least: u64, over: Span) -> Self {
         Self { share_ppb, at_least, over, slices: [(0, 0, 0); SLICES as usize] }
     }

@@ -33,7 +33,6 @@ pub enum HedgeAfter {
 
 impl Hedge {
     /// Two attempts, the second after this time; reads only, without a budget.
-    #[must_use]
     pub const fn new(after: HedgeAfter) -> Self {
         Self { after, attempts: 2, on: Failures::OF_SERVICE, budget: None, resends_writes: false }
     }

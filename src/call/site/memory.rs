@@ -79,7 +79,6 @@ impl CallSite {
     }
 
     /// The size of its connection pool, if it has one.
-    #[must_use]
     pub fn pool(&self) -> Option<u32> {
         if let Some(&Guard::Pool(size)) = self.guards.last() { Some(size) } else { None }
     }

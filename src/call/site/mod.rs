@@ -502,7 +502,6 @@ impl CallSite {
 impl CallSite {
     /// Whether the last step has activities, withheld attempts or changes of lines that have not been taken.
     #[inline]
-    #[must_use]
     pub fn has_telemetry(&self) -> bool {
         let StepRecord { activities, withheld, line_changes } = &self.last_step;
         !(activities.is_empty() && withheld.is_empty() && line_changes.is_empty())

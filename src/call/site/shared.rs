@@ -48,7 +48,6 @@ impl EntranceLevels {
 impl CallSite {
     /// As [`Self::new`], with an entrance for each of the lists in `own`. The [accounts](Self::accounts) of the site are those
     /// of these lists, and then those of the `shared` guards.
-    #[must_use]
     pub fn with_entrances(
         (caller, first): (NodeId, usize),
         own: &[&[Guard]],

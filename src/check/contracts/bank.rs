@@ -10,7 +10,6 @@ use partita_load::{History, Outcome};
 
 /// A way in which a read of all accounts is wrong. If several apply, the first is reported.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[non_exhaustive]
 pub enum BankAnomaly {
     /// The read has an account that appears neither in the first read nor in a transfer.
     UnexpectedAccount,
@@ -40,7 +39,6 @@ impl BankAnomaly {
 
 /// The result of checking a bank's history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct BankReport {
     /// How many reads of accounts were answered.
     pub reads: u64,
@@ -52,7 +50,6 @@ pub struct BankReport {
 
 /// Checks every read of the accounts. A read is a [`Request::Transaction`] of reads, and a transfer is one of
 /// additions.
-#[must_use]
 pub fn bank(history: &History, total: Option<i64>) -> BankReport {
     let mut report = BankReport { total: total.map(i128::from), ..BankReport::default() };
     let mut accounts: Option<BTreeSet<Key>> = None;
@@ -98,7 +95,6 @@ fn transferred(history: &History) -> impl Iterator<Item = Key> + '_ {
 
 impl BankReport {
     /// Returns the most serious kind of anomaly that `counts` accepts, with a description and the reads that show it.
-    #[must_use]
     pub fn worst(
         &self,
         history: &History,

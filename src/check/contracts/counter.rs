@@ -32,7 +32,6 @@ pub struct OutOfBounds {
 
 impl OutOfBounds {
     /// Returns the name of the anomaly: the sum is either impossible or only outside the limits.
-    #[must_use]
     pub fn anomaly(&self) -> &'static str {
         if self.is_possible() { "sum beyond its limits" } else { IMPOSSIBLE_SUM }
     }
@@ -43,7 +42,6 @@ impl OutOfBounds {
     }
 
     /// Describes the violation in a sentence.
-    #[must_use]
     pub fn sentence(&self, history: &History) -> Text {
         let (least, greatest) = self.possible;
         let told = clause(history, self.operation);
@@ -93,7 +91,6 @@ pub(super) fn is_counter(history: &History, operations: &[usize]) -> bool {
 }
 
 /// Checks every sum that a counter returned against the additions and the given limits. Counters begin at `initial`.
-#[must_use]
 pub fn counter_bounds(history: &History, initial: i64, limits: (Option<i64>, Option<i64>)) -> CounterReport {
     judged_sums(history, initial, limits).0
 }

@@ -122,7 +122,6 @@ fn final_reads(history: &History, operations: &[usize]) -> BTreeMap<usize, Optio
 }
 
 /// Checks the final reads of every counter. Counters begin at `initial`.
-#[must_use]
 pub fn eventual_counters(history: &History, initial: i64) -> Consistent {
     let mut judged: u64 = 0;
     let mut unanswered: u64 = 0;

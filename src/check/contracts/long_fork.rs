@@ -14,7 +14,6 @@ use partita_load::{History, Operation, Outcome};
 
 /// The result of the search for long forks. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct LongForks {
     /// How many reads were answered.
     pub reads: u64,
@@ -27,7 +26,6 @@ pub struct LongForks {
 }
 
 /// Finds long forks among the read-only transactions, grouped by the registers that they read.
-#[must_use]
 pub fn long_forks(history: &History) -> LongForks {
     let mut found = LongForks { rewritten: written_twice(history), ..LongForks::default() };
     // For each group of registers: its reads, each with the registers that it found written.
@@ -82,7 +80,6 @@ fn written_twice(history: &History) -> Option<Key> {
 
 impl LongForks {
     /// The first fork in a sentence.
-    #[must_use]
     pub fn story(&self, history: &History) -> Option<String> {
         let &[one, other] = self.forks.first()?;
         let [one, other] = [one, other].map(|index| clause(history, index));

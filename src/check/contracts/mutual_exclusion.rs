@@ -41,7 +41,6 @@ struct LockHold {
 
 /// Checks every lock. A holder that never releases a lock holds it forever. An acquisition of unknown outcome does not count as
 /// a hold.
-#[must_use]
 pub fn mutual_exclusion(history: &History) -> MutualExclusion {
     let mut found = MutualExclusion::default();
     for operations in objects(history).values() {
@@ -129,7 +128,6 @@ fn holds(history: &History, operations: &[usize]) -> Vec<LockHold> {
 
 impl MutualExclusion {
     /// Returns the worst violation: its kind, a sentence that describes it, and its operations.
-    #[must_use]
     pub fn worst(&self, history: &History) -> Option<(&'static str, Text, [usize; 2])> {
         let told = |operation: usize| clause(history, operation);
         if let Some(&(late, early)) = self.together.first() {

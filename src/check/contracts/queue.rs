@@ -73,7 +73,6 @@ impl QueueAnomaly {
 
 impl QueueLimits {
     /// How many anomalies of this kind there may be.
-    #[must_use]
     pub const fn of(&self, anomaly: QueueAnomaly) -> u64 {
         match anomaly {
             QueueAnomaly::Lost => self.lost,
@@ -118,7 +117,6 @@ impl QueueReport {
     }
 
     /// Returns the numbers of anomalies in words, and the first of these numbers.
-    #[must_use]
     pub fn summary(&self, counts: impl Fn(usize) -> bool) -> (Text, Option<usize>) {
         let number = |anomaly: QueueAnomaly| (self.of(anomaly, &counts).count(), anomaly.name());
         let found: Vec<_> = QueueAnomaly::ALL.map(number).into_iter().filter(|(number, _)| *number > 0).collect();
@@ -130,7 +128,6 @@ impl QueueReport {
     }
 
     /// The first anomaly of which there are more than allowed, with a sentence and the operations that show it.
-    #[must_use]
     pub fn broken(
         &self,
         history: &History,
@@ -155,7 +152,6 @@ impl QueueReport {
 /// An element that was enqueued several times may be dequeued as often. A dequeue of unknown outcome may have removed any
 /// element, so each one reduces the number of lost elements by one. Order is checked among elements that were enqueued once,
 /// using their first dequeue.
-#[must_use]
 pub fn queue_contract(history: &History, replicas: &[Replica]) -> QueueReport {
     queue_account(history, &LiveReplicas::from_reports(replicas)).0
 }

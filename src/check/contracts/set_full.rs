@@ -25,7 +25,6 @@ pub enum ElementFate {
 
 /// An element, and what reads show of it. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct SetElement {
     /// The set.
     pub key: Key,
@@ -47,7 +46,6 @@ pub struct SetElement {
 
 /// The result of checking the sets of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct SetReport {
     /// Every element whose insertion was attempted.
     pub elements: Vec<SetElement>,
@@ -56,7 +54,6 @@ pub struct SetReport {
 }
 
 /// Follows each element of each set through the reads.
-#[must_use]
 pub fn set_full(history: &History) -> SetReport {
     let mut report = SetReport::default();
     for (key, operations) in objects(history) {
@@ -180,14 +177,12 @@ fn earlier(known: Option<Time>, at: Time) -> Option<Time> {
 
 impl SetReport {
     /// How many elements have this fate.
-    #[must_use]
     pub fn count(&self, fate: ElementFate) -> usize {
         self.elements.iter().filter(|element| element.fate == fate).count()
     }
 
     /// Returns the worst anomaly: its name, a sentence that describes it, and its operations. Stale elements count only if
     /// `is_strict`.
-    #[must_use]
     pub fn worst(&self, history: &History, is_strict: bool) -> Option<(&'static str, String, Vec<usize>)> {
         let told = |operation: usize| clause(history, operation).to_string();
         let shown_by = |element: &SetElement| {

@@ -21,7 +21,6 @@ pub struct UniqueIds {
 
 impl UniqueIds {
     /// The first repetition in a sentence.
-    #[must_use]
     pub fn sentence(&self, history: &History) -> Option<Text> {
         let &(again, first) = self.repeated.first()?;
         Some(text!("{} got an id that was already issued: {}.", clause(history, again), clause(history, first)))
@@ -29,7 +28,6 @@ impl UniqueIds {
 }
 
 /// Checks every answer to [`GENERATE`]. Operations of unknown outcome are ignored.
-#[must_use]
 pub fn unique_ids(history: &History) -> UniqueIds {
     let mut found = UniqueIds::default();
     let mut first: BTreeMap<&Value, usize> = BTreeMap::new();

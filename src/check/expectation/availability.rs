@@ -19,7 +19,6 @@ const FAR_MORE: u64 = 10;
 
 impl Finding {
     /// As [`Self::of`]; availability and latency also account for the demand that the history does not show.
-    #[must_use]
     pub fn of_demand(
         expectation: &Expectation,
         phase: Phase,

@@ -15,7 +15,6 @@ use partita_load::Outcome;
 
 /// The measured load of a client or service, as one expectation needs it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Strain {
     /// For [`Expectation::Attempts`].
     Attempts {
@@ -273,7 +272,6 @@ impl Expectation {
 
 impl Finding {
     /// Judges an expectation of load by the measurements of a run.
-    #[must_use]
     pub fn of_strain(expectation: &Expectation, phase: Phase, strain: Option<&Strain>) -> Self {
         let no_load = || {
             Self::inconclusive("nothing", text!("There was no load to measure in the window \"{}\".", phase.name()))

@@ -225,32 +225,27 @@ impl FigureSpec {
     }
 
     /// Returns the row of a built-in figure.
-    #[must_use]
     pub fn named(name: &str) -> Option<&'static Self> {
         Self::all().find(|row| row.name == name)
     }
 
     /// Returns the unit of a built-in figure.
-    #[must_use]
     pub fn unit_of(name: &str) -> Option<FigureUnit> {
         Self::named(name).map(|row| row.unit)
     }
 
     /// Returns the extent of any figure. A user's count ends with the work, and a sum of time with `settle`.
-    #[must_use]
     pub fn extent_of(name: &str) -> FigureExtent {
         Self::named(name).map_or(if Self::is_share_of_time(name) { Settle } else { Work }, |row| row.extent)
     }
 
     /// Whether a node's count, built in or not, is a sum of nanoseconds that is reported as a share of the time of all requests.
-    #[must_use]
     pub fn is_share_of_time(name: &str) -> bool {
         name.starts_with(SHARE_OF_TIME)
     }
 
     /// Returns the place of the column of any figure. A user's count is [`EndIfZero`] if its name extends that of such a row or
     /// family, as `cache_evictions` does.
-    #[must_use]
     pub fn column_place(name: &str) -> ColumnPlace {
         let mut prefixes = Self::all().filter(|row| row.column == EndIfZero).map(|row| row.name).chain(FAMILIES);
         match Self::named(name) {

@@ -29,7 +29,6 @@ fn overdue_in(overdue: &[Overdue], windows: &Windows, phase: Phase, client: Opti
 /// Returns the outcome, availability and latency figures for all clients together, whose `metrics` are given, and for each of the
 /// first `clients`. `unavailable_by_design` marks the operations of the history that could not have been served. Availability and
 /// latency count the `overdue` operations as unanswered.
-#[must_use]
 pub fn load_figures(
     metrics: &Metrics,
     history: &History,
@@ -113,7 +112,6 @@ const COLUMNS: [Phase; 4] = [Phase::Before, Phase::During, Phase::Always, Phase:
 impl ServedByPhase {
     /// Returns the counts before the faults, during them, between them or in the grace period, and after them. Each operation after the
     /// warm-up is in one column.
-    #[must_use]
     pub const fn columns(&self) -> [ServedCounts; 4] {
         self.columns
     }
@@ -121,7 +119,6 @@ impl ServedByPhase {
 
 /// Returns how each of the first `clients` was served before, during and after the faults. The `overdue` operations count as
 /// unanswered.
-#[must_use]
 pub fn served_by_phase(
     history: &History,
     windows: &Windows,
@@ -148,7 +145,6 @@ pub fn served_by_phase(
 
 /// Returns the figures of some operations of one client, under the given name. The `overdue` operations never started, and count as
 /// unanswered.
-#[must_use]
 pub fn figures_of_part(name: &str, operations: &[&Operation], windows: &Windows, overdue: &[Overdue]) -> Vec<Figure> {
     let of = |phase| Metrics::in_phase(operations.iter().copied(), windows, phase);
     let (subject, always) = (Subject::Client(name.to_owned()), of(Phase::Always));

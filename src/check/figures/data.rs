@@ -14,7 +14,6 @@ const VISIBLE: u64 = BILLION / 1000 * 999;
 /// Returns the figures about one service's data. `history` is that of its clients, `lost` is the number of its lost writes, and
 /// `converged` is the time that its replicas took to agree after the load and the faults had ended. If `warm_up` is given, adds the
 /// distribution of staleness from that time on.
-#[must_use]
 pub fn service_figures(
     service: &str,
     history: &History,

@@ -62,7 +62,6 @@ fn quantile(ascending: &[Span], thousandths: usize) -> Quantity {
 }
 
 /// Returns the figures of the clients' operations. `metrics` are those of all of them after the warm-up.
-#[must_use]
 pub fn performance_figures(metrics: &Metrics, history: &History, windows: &Windows) -> Vec<Figure> {
     let Some(window) = windows.of(Phase::Always).first() else { return Vec::new() };
     // The window includes its last instant.

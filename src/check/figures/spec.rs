@@ -4,7 +4,6 @@ use super::{Figure, Quantity, Subject};
 
 /// One row of the catalogue: everything that is known of a built-in figure except its computation.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct FigureSpec {
     /// The name in JSON and in the expectation `figure`.
     pub name: &'static str,
@@ -232,7 +231,6 @@ impl FigureSpec {
     }
 
     /// Whether a figure has the name, the unit and one of the subjects of this row.
-    #[must_use]
     pub fn describes(&self, figure: &Figure) -> bool {
         let has_unit = match figure.quantity {
             Quantity::Count(_) => self.unit == FigureUnit::Count,

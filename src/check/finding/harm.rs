@@ -32,7 +32,6 @@ pub enum HarmKind {
 }
 
 impl HarmedItem {
-    #[must_use]
     pub fn new(kind: HarmKind, history: &History, operation: usize) -> Self {
         Self { kind, operation: Some(operation), at: history.operations[operation].completed }
     }

@@ -85,7 +85,6 @@ pub struct Number {
 
 impl Number {
     /// A number with all its digits.
-    #[must_use]
     pub const fn exact(value: Measure) -> Self {
         Self { value, decimals: ALL_DECIMALS, is_rounded_up: false }
     }
@@ -133,12 +132,10 @@ pub struct Limit {
 }
 
 impl Limit {
-    #[must_use]
     pub const fn at_most(bound: Measure) -> Self {
         Self { bound, is_upper: true, quantile: None }
     }
 
-    #[must_use]
     pub const fn at_least(bound: Measure) -> Self {
         Self { bound, is_upper: false, quantile: None }
     }

@@ -18,7 +18,6 @@ pub struct Omission {
 
 impl Omission {
     /// Whether this omission keeps its check from holding.
-    #[must_use]
     pub const fn is_doubt(&self) -> bool {
         self.could_change_verdict && self.reason.is_undecided()
     }

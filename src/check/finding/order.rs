@@ -18,7 +18,6 @@ pub struct OutdatedRead {
 
 impl Witness {
     /// Returns the pairs of operations of which the first had ended when the second began, without those that follow from others.
-    #[must_use]
     pub fn real_time_order(history: &History, operations: &[usize]) -> Vec<(usize, usize)> {
         let is_before = |one: usize, other: usize| precedes(&history.operations[one], &history.operations[other]);
         let mut pairs = Vec::new();
@@ -32,7 +31,6 @@ impl Witness {
 
     /// Returns the first of the [`stale_reads`](Self::stale_reads), or else a read of a register that the other operations of the
     /// witness prove to be outdated.
-    #[must_use]
     pub fn outdated_read(&self, history: &History) -> Option<OutdatedRead> {
         if !self.stale_reads.is_empty() || self.operations.len() > FEW_OPERATIONS {
             return self.stale_reads.first().copied();

@@ -123,13 +123,11 @@ impl Text {
     }
 
     /// A share in parts per billion.
-    #[must_use]
     pub fn share(share: u64) -> Self {
         Measure::Share(share).into()
     }
 
     /// A sentence on the first difference of two lists, if their short forms may hide it.
-    #[must_use]
     pub fn first_difference(one: &Value, other: &Value) -> Option<Self> {
         let (Value::List(first), Value::List(second)) = (one, other) else { return None };
         let place = first.iter().zip(second.iter()).position(|(a, b)| a != b)?;
@@ -177,12 +175,10 @@ impl Text {
         self
     }
 
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    #[must_use]
     pub fn pieces(&self) -> &[Piece] {
         &self.0
     }

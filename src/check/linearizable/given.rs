@@ -34,7 +34,6 @@ const REMEMBERED: usize = 1_000;
 ///
 /// `true` proves linearizability, wherever the order comes from. `false` means that this order is invalid or needs
 /// too much backtracking; another order may still be valid.
-#[must_use]
 pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> bool {
     let applied = by_object(applied, Request::key);
     let objects = objects(history).into_iter().filter(|(other, _)| key.is_none_or(|key| key == *other));
@@ -61,7 +60,6 @@ pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> b
 ///
 /// assert!(linearizes_as(&QueueModel, &History::default(), None, &[]));
 /// ```
-#[must_use]
 pub fn linearizes_as<M: Model>(model: &M, history: &History, key: Option<Key>, applied: &[Request]) -> bool {
     let object = |request: &Request| model.object(request);
     let happened = |operation: &&Operation| !matches!(operation.outcome, Outcome::Fail(_));

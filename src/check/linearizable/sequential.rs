@@ -48,7 +48,6 @@ pub enum Sequential {
 }
 
 /// Judges all objects of the history together. Explaining a refutation may spend the budget once more.
-#[must_use]
 pub fn sequential<M: Model>(model: &M, history: &History, budget: Budget) -> Sequential
 where
     M::State: Display,

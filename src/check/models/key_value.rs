@@ -43,7 +43,6 @@ impl KeyValue {
     /// let model = KeyValue::new(&history, |number| number.to_string());
     /// assert_eq!(linearizable(&model, &history, Budget::default()), Linearizability::Linearizable);
     /// ```
-    #[must_use]
     pub fn new(history: &History, text: impl Fn(i64) -> String) -> Self {
         let of_key = |(key, operations): (Key, Vec<usize>)| {
             let operations: Vec<_> = operations.into_iter().map(|index| &history.operations[index]).collect();

@@ -24,7 +24,6 @@ pub struct Registers(BTreeMap<Key, Value>);
 
 impl MultiRegister {
     /// Builds the model for the registers of a history, each of which starts at `initial`.
-    #[must_use]
     pub fn new(history: &History, initial: Value) -> Self {
         let mut model = Self { initial, groups: BTreeMap::new() };
         for operation in &history.operations {

@@ -95,13 +95,11 @@ impl AnomalyKind {
 
 impl Anomaly {
     /// Returns the weakest level that this anomaly violates.
-    #[must_use]
     pub const fn weakest_ruled_out(&self) -> Level {
         Level { isolation: self.kind.weakest_ruled_out(), order: self.order }
     }
 
     /// Whether this anomaly violates the level.
-    #[must_use]
     pub fn rules_out(&self, level: Level) -> bool {
         level.implies(self.weakest_ruled_out())
     }

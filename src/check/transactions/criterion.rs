@@ -14,7 +14,6 @@ use super::level::{IsolationLevel, Level, Order};
 /// assert!(Criterion::Causal.implies(Criterion::ReadAtomic));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[cfg_attr(not(clippy), non_exhaustive)]
 pub enum Criterion {
     /// An isolation level.
     Level(Level),

@@ -11,7 +11,6 @@ use partita_load::{History, Outcome};
 /// Whether the transactions `applied`, executed atomically in that order, explain all reads and respect real time:
 /// strict serializability (Herlihy and Wing 1990, section 3.4). Read-only transactions may go anywhere in between.
 /// `true` proves this level and all weaker ones; `false` rejects only this order.
-#[must_use]
 pub fn serializes(history: &History, applied: &[Request]) -> bool {
     linearizes_as(&Database, history, None, applied)
 }

@@ -43,7 +43,6 @@ pub enum MicroOperation {
 
 impl MicroOperation {
     /// The object that it concerns.
-    #[must_use]
     pub const fn key(&self) -> Key {
         match self {
             Self::Append { key, .. }
@@ -54,7 +53,6 @@ impl MicroOperation {
     }
 
     /// Returns the value or element that the operation writes, if any.
-    #[must_use]
     pub const fn written(&self) -> Option<i64> {
         match self {
             Self::Append { element, .. } => Some(*element),
@@ -200,7 +198,6 @@ impl TransactionHistory {
     }
 
     /// Returns the transactions in invocation order. Results refer to them by their index here.
-    #[must_use]
     pub fn transactions(&self) -> &[Transaction] {
         &self.transactions
     }

@@ -85,26 +85,22 @@ fn strongest(criteria: impl Iterator<Item = Criterion>) -> Vec<Criterion> {
 
 impl IsolationReport {
     /// Whether the history meets a level or another criterion.
-    #[must_use]
     pub fn answer(&self, criterion: impl Into<Criterion>) -> Answer {
         self.answers[&criterion.into()]
     }
 
     /// Returns the strongest levels that no anomaly rules out. Empty if the history is not even read uncommitted.
-    #[must_use]
     pub fn strongest(&self) -> Vec<Level> {
         let possible = || Level::all().filter(|&level| self.answer(level) != Answer::Refuted);
         possible().filter(|&level| !possible().any(|other| other != level && other.implies(level))).collect()
     }
 
     /// As [`Self::strongest`], but including the visibility models.
-    #[must_use]
     pub fn strongest_criteria(&self) -> Vec<Criterion> {
         strongest(Criterion::all().filter(|criterion| self.answers[criterion] != Answer::Refuted))
     }
 
     /// Describes the strongest criteria in a clause: `the strongest level that it satisfies is read committed`.
-    #[must_use]
     pub fn strongest_in_words(&self) -> String {
         let strongest = self.strongest_criteria();
         let levels = list(&strongest, strongest.len());
@@ -124,7 +120,6 @@ impl IsolationReport {
     }
 
     /// The weakest criteria that one of the anomalies rules out.
-    #[must_use]
     pub fn ruled_out_by(&self, anomaly: &Anomaly) -> Vec<Criterion> {
         let ruled_out: Vec<Criterion> =
             Criterion::all().filter(|&criterion| rules_out(&self.models, anomaly, criterion)).collect();
@@ -143,7 +138,6 @@ impl IsolationReport {
 /// let isolation = check(&TransactionHistory::default(), Budget::default());
 /// assert_eq!(isolation.strongest()[0].to_string(), "strict serializable");
 /// ```
-#[must_use]
 pub fn check(history: &TransactionHistory, budget: Budget) -> IsolationReport {
     let objects = objects::objects(history);
     let took_effect = objects::took_effect(history, &objects);

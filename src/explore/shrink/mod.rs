@@ -70,7 +70,6 @@ impl Shrinking<'_> {
     }
 
     /// Returns the number of runs that commands and property tests allow by default. A run of real processes takes seconds.
-    #[must_use]
     pub fn usual_budget(scenario: &Scenario) -> u64 {
         if scenario.has_processes() { 40 } else { 2_000 }
     }

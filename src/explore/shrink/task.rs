@@ -26,7 +26,6 @@ pub struct Shrinking<'a> {
 
 impl<'a> Shrinking<'a> {
     /// Settings with a limit on runs and none on time, for the failure that decides the verdict.
-    #[must_use]
     pub const fn new(registry: &'a Registry, budget: u64) -> Self {
         Self { registry, budget, judge: &Failure::of_run, is_over: &|| false, watch: &|_, _| {} }
     }

@@ -27,7 +27,6 @@ impl CallId {
 #[doc(hidden)]
 impl CallId {
     /// The call with this number in the trace.
-    #[must_use]
     pub const fn from_number(number: u64) -> Self {
         Self(number)
     }

@@ -55,7 +55,6 @@ struct PoolShare {
 
 /// The use of a replica's connections at an instant at which it refused one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct ConnectionUse {
     pub limit: u32,
     /// The number of processes whose pools held some.
@@ -311,7 +310,6 @@ impl Simulation {
     }
 
     /// The use of a replica's connections at its first refusal from an instant on, if the run keeps the record of requests.
-    #[must_use]
     pub fn connections_at_refusal(&self, replica: NodeId, from: Time) -> Option<ConnectionUse> {
         self.core.connections.refusals.range((replica, from)..=(replica, Time::MAX)).next().map(|(_, &found)| found)
     }

@@ -166,7 +166,6 @@ impl fmt::Debug for Directory {
 
 impl Simulation {
     /// What callers know now.
-    #[must_use]
     pub const fn client_directory(&self) -> &Directory {
         &self.core.directory
     }

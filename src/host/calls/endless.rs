@@ -12,7 +12,6 @@ pub(crate) const ENDLESS_FROM: Span = Span::from_nanos(1 << 63);
 
 /// An open call without a timeout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct EndlessCall {
     /// The node that waits.
     pub caller: NodeId,
@@ -26,7 +25,6 @@ pub struct EndlessCall {
 
 impl Simulation {
     /// Returns the open calls without a timeout, in the order in which they were made.
-    #[must_use]
     pub fn endless_calls(&self) -> Vec<EndlessCall> {
         let core = &self.core;
         let endless: Vec<_> = core.calls.all().filter(|(_, call)| call.is_endless() && !call.is_reset).collect();

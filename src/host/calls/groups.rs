@@ -10,7 +10,6 @@ use crate::{Context, Headers, Node, NodeId, QueuedRequest, Simulation};
 /// What a member of a consumer group asks for in a [`Request::Group`](crate::Request::Group). Each is answered with [`Reply::No`](crate::Reply::No) if the
 /// member has to join again.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub enum GroupAction {
     /// Join the next generation. The answer is [`GroupReply::Assigned`], or "no" if the rebalance has not ended after `wait`.
     Join {
@@ -40,7 +39,6 @@ pub enum GroupAction {
 
 /// The answer to a [`GroupAction`].
 #[derive(Clone, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum GroupReply {
     /// A rebalance has ended.
     Assigned {

@@ -16,7 +16,6 @@ pub struct EndpointId(NonZeroU64);
 
 impl EndpointId {
     /// Returns the id of the endpoint with this name.
-    #[must_use]
     pub fn new(name: &str) -> Self {
         Self(NonZeroU64::new(stable_hash_str(name)).unwrap_or(NonZeroU64::MIN))
     }
@@ -164,13 +163,11 @@ impl Headers {
 #[doc(hidden)]
 impl Headers {
     /// Returns the number by which headers name an operation of a client.
-    #[must_use]
     pub fn operation_id(client: &str, number: u64) -> u64 {
         stable_hash(&(stable_hash_str(client), number)) | 1
     }
 
     /// Returns the headers of an operation. `variant` tells apart the requests that share its id.
-    #[must_use]
     pub fn of_operation(operation: u64, variant: u64) -> Self {
         Self { operation, path: stable_hash(&(operation, variant)), ..Self::default() }
     }
@@ -182,13 +179,11 @@ impl Headers {
     }
 
     /// Returns the id of the client's operation, or 0.
-    #[must_use]
     pub const fn root_operation(&self) -> u64 {
         self.operation
     }
 
     /// Returns a number that tells equal requests apart if different calls generated them.
-    #[must_use]
     pub const fn generating_call(&self) -> u64 {
         self.source
     }

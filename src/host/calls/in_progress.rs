@@ -6,7 +6,6 @@ use crate::{NodeId, Reply, Request, Simulation, Terms};
 
 impl Simulation {
     /// Returns each request with the node that has it or is about to get it: in the network, in a run queue, or in the node itself.
-    #[must_use]
     pub fn unfinished_requests(&self) -> Vec<(NodeId, &Request, &Terms)> {
         let mut requests = Vec::new();
         let undeliverable = self.core.undeliverable_slots();

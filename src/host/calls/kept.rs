@@ -150,7 +150,6 @@ impl KeptCalls {
 
 impl Simulation {
     /// Returns every call with its result, in the order of the calls, if the simulation keeps them.
-    #[must_use]
     pub fn exchanges(&self) -> &[Exchange] {
         &self.core.calls.kept.exchanges
     }
@@ -170,13 +169,11 @@ impl Simulation {
     }
 
     /// Whether the optional calls are kept too.
-    #[must_use]
     pub const fn keeps_every_call(&self) -> bool {
         self.core.calls.kept.keeps_optional
     }
 
     /// Returns a call, if it is kept.
-    #[must_use]
     pub fn exchange(&self, call: CallId) -> Option<&Exchange> {
         self.core.calls.kept.place(call).map(|place| &self.exchanges()[place])
     }

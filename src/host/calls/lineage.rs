@@ -18,7 +18,6 @@ pub(crate) const REPEAT: u64 = 1 << 48;
 
 /// A call that generates a write, is optional, or carries a read for which a later service may generate a write.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct SideLink {
     /// The key of the request for which the call was made.
     pub received: IdempotencyKey,
@@ -56,13 +55,11 @@ impl Internals<'_> {
 
 impl Simulation {
     /// Returns each completed message with its worker and its key.
-    #[must_use]
     pub fn completions(&self) -> &[(NodeId, Option<IdempotencyKey>, Request)] {
         &self.core.calls.completions
     }
 
     /// Returns a link for each attempt of a call that generates a write, may lead to one, or is optional.
-    #[must_use]
     pub fn side_links(&self) -> &[SideLink] {
         &self.core.calls.side_links
     }

@@ -16,19 +16,16 @@ use crate::{Key, NodeId, Request, Simulation};
 pub type RoutingKey = Arc<dyn Fn(&Request) -> Option<Key> + Send + Sync>;
 
 /// Returns the shard that holds a key.
-#[must_use]
 pub fn shard_of_key(key: Key, count: u32) -> u32 {
     (stable_hash(&key.0) % u64::from(count.max(1))) as u32
 }
 
 /// Returns the name of a shard. No service can have such a name in a scenario.
-#[must_use]
 pub fn shard_name(service: &str, shard: u32) -> String {
     format!("{service}/{shard}")
 }
 
 /// Returns the service and the number in the name of a shard.
-#[must_use]
 pub fn parse_shard_name(name: &str) -> Option<(&str, u32)> {
     let (service, shard) = name.split_once('/')?;
     Some((service, shard.parse().ok()?))
@@ -100,14 +97,12 @@ impl Simulation {
     }
 
     /// Returns the names of the groups of replicas under a name: the shards of a service that has any, or else the name itself.
-    #[must_use]
     pub fn groups_of(&self, name: &str) -> Vec<String> {
         let shards = |map: &ShardMap| (0..map.count).map(|shard| shard_name(name, shard)).collect();
         self.shard_map(name).map_or_else(|| vec![name.to_owned()], shards)
     }
 
     /// Returns the replicas of every shard, and of every service without shards.
-    #[must_use]
     pub fn replica_groups(&self) -> Vec<Vec<NodeId>> {
         let groups = self.service_names().flat_map(|service| self.groups_of(service));
         groups.map(|group| self.replicas(&group).collect()).collect()

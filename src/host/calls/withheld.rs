@@ -9,7 +9,6 @@ use partita_kernel::Time;
 
 /// An attempt that its caller did not send.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct WithheldCall {
     /// The node that wanted to call.
     pub caller: NodeId,

@@ -52,7 +52,6 @@ pub struct Clock {
 impl Drift {
     /// A drift in parts per billion, above -10^9 (a clock that stands still) and at most 10^10 (eleven times as
     /// fast); `None` outside.
-    #[must_use]
     pub const fn from_ppb(ppb: i64) -> Option<Self> {
         if ppb > -1_000_000_000 && ppb <= 10_000_000_000 { Some(Self(ppb)) } else { None }
     }
@@ -66,7 +65,6 @@ impl Drift {
 
 impl Clock {
     /// A clock that reads true time, with an error bound of zero.
-    #[must_use]
     pub const fn new() -> Self {
         Self {
             drift: 0,
@@ -82,20 +80,17 @@ impl Clock {
     /// Whether the monotonic clock reads true time now and until the next rate change, so that timers need no
     /// conversion.
     #[inline]
-    #[must_use]
     pub const fn is_true(&self) -> bool {
         self.drift == 0 && self.ahead == 0
     }
 
     /// Returns the monotonic clock at `now`, in nanoseconds since the start of the run, saturating at `u64::MAX`.
     #[inline]
-    #[must_use]
     pub fn monotonic_at(&self, now: Time) -> u64 {
         if self.is_true() { now.as_nanos() } else { saturated(self.reading_at(now) / BILLION) }
     }
 
     /// The wall clock at `now`.
-    #[must_use]
     pub fn wall_at(&self, now: Time) -> WallTime {
         let nanos = saturated(self.wall_ahead() + self.reading_at(now) / BILLION);
         let grown = u128::from(now.since(self.bound_since).as_nanos()) * u128::from(self.bound_growth_ppb);
@@ -106,14 +101,12 @@ impl Clock {
     /// Returns the earliest time from `now` on at which the monotonic clock reaches `target` nanoseconds at its current rate;
     /// [`Time::MAX`] on overflow.
     #[inline]
-    #[must_use]
     pub fn when_monotonic(&self, now: Time, target: u64) -> Time {
         if self.is_true() { now.max(Time::from_nanos(target)) } else { self.earliest(now, i128::from(target)) }
     }
 
     /// Returns the earliest time from `now` on at which the wall clock reaches `target` nanoseconds since 1970, assuming no step or
     /// rate change; [`Time::MAX`] on overflow.
-    #[must_use]
     pub fn when_wall(&self, now: Time, target: u64) -> Time {
         if target == 0 { now } else { self.earliest(now, i128::from(target) - self.wall_ahead()) }
     }
@@ -152,7 +145,6 @@ impl Clock {
 
     /// Returns how far the wall clock is behind true time at `now`, in nanoseconds; negative if it is ahead. The result
     /// saturates.
-    #[must_use]
     pub fn wall_behind(&self, now: Time) -> i64 {
         let right = i128::from(WALL_EPOCH_NANOS) + i128::from(now.as_nanos());
         let behind = right - (self.wall_ahead() + self.reading_at(now) / BILLION);

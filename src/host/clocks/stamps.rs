@@ -29,7 +29,6 @@ impl<N: Node> Context<'_, N> {
 
 impl Simulation {
     /// Returns the clock readings by which stores have ordered their writes, in chronological order.
-    #[must_use]
     pub fn stamps(&self) -> &[Stamp] {
         &self.core.stamps
     }

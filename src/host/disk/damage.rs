@@ -123,7 +123,6 @@ impl Disk {
 
     /// Returns the files that differ from those of an ideal disk after the same operations. If there are none, any missing data
     /// was never synced, or was lost before the process rewrote it.
-    #[must_use]
     pub fn lies(&self) -> Vec<&str> {
         let Some(pristine) = &self.pristine else { return Vec::new() };
         let names: BTreeSet<&String> = self.durable.names.keys().chain(pristine.names.keys()).gather();

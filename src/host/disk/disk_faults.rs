@@ -143,7 +143,6 @@ impl Simulation {
     }
 
     /// A node's disk.
-    #[must_use]
     pub fn disk(&self, node: NodeId) -> &Disk {
         &self.core.parts[node.0 as usize].drive.disk
     }

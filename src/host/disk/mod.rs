@@ -154,7 +154,6 @@ pub struct Disk {
 
 impl Disk {
     /// An empty disk with room for `capacity` bytes of content.
-    #[must_use]
     pub fn new(capacity: u64) -> Self {
         Self {
             capacity,
@@ -175,7 +174,6 @@ impl Disk {
     }
 
     /// A hash of the files as the process sees them: their names and contents.
-    #[must_use]
     pub fn content_hash(&self) -> u64 {
         stable_hash(&self.cached)
     }
@@ -231,13 +229,11 @@ impl Disk {
 
     /// Returns the total size of all files as the process sees them, including holes. It can exceed the capacity after a crash
     /// has undone a removal; no file can grow then until space is freed.
-    #[must_use]
     pub const fn bytes_used(&self) -> u64 {
         self.cached.bytes()
     }
 
     /// Returns the size of all writes that a crash could lose.
-    #[must_use]
     pub fn unsynced_bytes(&self) -> u64 {
         let written = |(_, change): &(u64, DiskChange)| match change {
             DiskChange::Write { data, .. } => data.len() as u64,

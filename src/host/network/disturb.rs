@@ -61,7 +61,6 @@ impl Simulation {
     }
 
     /// Returns the time at which the fault of a single message was triggered.
-    #[must_use]
     pub fn met(&self, fault: FaultId) -> Option<Time> {
         self.core.network.faults.met(fault)
     }
@@ -78,13 +77,11 @@ impl Simulation {
 
     /// Returns the time by which all pending retransmissions have fired; the present if there are none. Healing a link does not
     /// hasten them, since no sender learns of it.
-    #[must_use]
     pub fn last_retransmission(&self) -> Time {
         self.core.last_retransmission().max(self.core.network.faults.last_return_of_links())
     }
 
     /// Returns the last time at which TCP backoff lost a message on a link whose cut had ended.
-    #[must_use]
     pub const fn last_loss_in_backoff(&self) -> Option<Time> {
         self.core.network.faults.last_loss_in_backoff()
     }
@@ -110,20 +107,17 @@ impl Simulation {
 
     /// Returns the nodes that are neither down nor paused and can exchange messages with `contact` in both directions. It
     /// includes `contact` if that node is running.
-    #[must_use]
     pub fn reachable(&self, contact: NodeId) -> NodeSet {
         let cut = self.cut_off_from(&[contact]).pop().map(|(_, cut)| cut).unwrap_or_default();
         self.running_nodes().reachable_from(contact, &cut)
     }
 
     /// Returns the nodes that no fault keeps down or pauses.
-    #[must_use]
     pub fn running_nodes(&self) -> NodeSet {
         self.nodes().filter(|&node| !self.is_taken_out(node)).collect()
     }
 
     /// Returns the contacts that cannot exchange messages in both directions with some nodes, each with those nodes.
-    #[must_use]
     pub fn cut_off_from(&self, contacts: &[NodeId]) -> Vec<(NodeId, NodeSet)> {
         let faults = &self.core.network.faults;
         if !faults.may_cut_off() {

@@ -13,7 +13,6 @@ pub struct Links(
 
 impl Links {
     /// Whether the set contains the link from `from` to `to`.
-    #[must_use]
     pub fn contain(&self, from: NodeId, to: NodeId) -> bool {
         from != to && self.0.iter().any(|(senders, receivers)| senders.contains(from) && receivers.contains(to))
     }
@@ -31,7 +30,6 @@ impl Links {
     }
 
     /// Returns all senders and receivers of these links.
-    #[must_use]
     pub fn ends(&self) -> NodeSet {
         self.0.iter().flat_map(|(senders, receivers)| senders.iter().chain(receivers.iter())).collect()
     }
@@ -64,7 +62,6 @@ pub enum CutAt {
 
 impl Cut {
     /// Whether this cuts the link from `from` to `to`.
-    #[must_use]
     pub fn severs(&self, from: NodeId, to: NodeId) -> bool {
         match self {
             Self::Groups(groups) => {
@@ -99,7 +96,6 @@ impl Cut {
     }
 
     /// All nodes at an end of a link that it may cut.
-    #[must_use]
     pub fn ends(&self) -> NodeSet {
         match self {
             Self::Groups(groups) => groups.iter().flat_map(NodeSet::iter).collect(),

@@ -291,7 +291,6 @@ impl Simulation {
     }
 
     /// Returns the number of cores that a node has for computations.
-    #[must_use]
     pub fn cores(&self, node: NodeId) -> u32 {
         self.core.parts[node.0 as usize].computations.cores
     }

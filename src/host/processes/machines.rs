@@ -134,7 +134,6 @@ impl Simulation {
     }
 
     /// Whether a replica that is not parked has yet to finish its start, or to pass a readiness probe.
-    #[must_use]
     pub fn is_unready(&self, node: NodeId) -> bool {
         !self.is_parked(node) && (self.core.parts[node.0 as usize].is_unready || !self.is_ready(node))
     }
@@ -145,7 +144,6 @@ impl Simulation {
     }
 
     /// The time of all cores of a node while its process existed between two instants.
-    #[must_use]
     pub fn core_time(&self, node: NodeId, mut from: Time, to: Time) -> Span {
         let earlier = self.core.parts[node.0 as usize].machine.earlier_cores.iter().copied();
         let mut total = Span::ZERO;

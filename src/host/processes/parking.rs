@@ -41,7 +41,6 @@ impl Simulation {
     }
 
     /// Whether a replica is parked.
-    #[must_use]
     pub fn is_parked(&self, node: NodeId) -> bool {
         self.core.parts[node.0 as usize].crashes.iter().any(|kept| kept.fault == PARKED)
     }
@@ -73,13 +72,11 @@ impl Simulation {
     }
 
     /// Whether a replica is being drained with `drain`, or a rolling fault keeps it down after that.
-    #[must_use]
     pub fn is_departing(&self, node: NodeId) -> bool {
         self.core.directory.is_departing(node)
     }
 
     /// Whether the autoscaler has parked a replica or is removing it.
-    #[must_use]
     pub fn is_scaled_in(&self, node: NodeId) -> bool {
         let part = &self.core.parts[node.0 as usize];
         self.is_parked(node)
@@ -88,7 +85,6 @@ impl Simulation {
     }
 
     /// Whether a replica has no work left, and no call of its own either, such as an acknowledgement or the commit of an offset.
-    #[must_use]
     pub fn has_drained(&self, node: NodeId) -> bool {
         let has_calls = self.core.calls.ends().any(|(_, caller, _)| caller == node);
         !self.is_up(node)
@@ -103,7 +99,6 @@ impl Simulation {
     }
 
     /// Whether a replica has requests or messages in progress, or a request is on its way to it.
-    #[must_use]
     pub fn has_work_in_progress(&self, node: NodeId) -> bool {
         self.is_up(node)
             && (self.gauge_level(node, REQUESTS) > Some(0)

@@ -34,19 +34,16 @@ impl Simulation {
     }
 
     /// How long a node's process was neither down nor paused between two instants.
-    #[must_use]
     pub fn time_responsive(&self, node: NodeId, from: Time, to: Time) -> Span {
         self.time_in(node, from, to, |state| state == ProcessCondition::Running)
     }
 
     /// Whether a node's process is neither down nor paused.
-    #[must_use]
     pub fn is_responsive(&self, node: NodeId) -> bool {
         self.is_up(node) && self.core.parts[node.0 as usize].run.pauses.is_empty()
     }
 
     /// Returns the first time from an instant on at which a node's process went down.
-    #[must_use]
     pub fn next_death(&self, node: NodeId, from: Time) -> Option<Time> {
         let changes = &self.core.parts[node.0 as usize].process_states;
         let later = &changes[changes.partition_point(|&(at, _)| at < from)..];

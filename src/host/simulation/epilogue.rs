@@ -59,19 +59,16 @@ impl Simulation {
     }
 
     /// Returns a copy of the record of requests so far, if it is kept.
-    #[must_use]
     pub fn spans_so_far(&self) -> Option<SpanTrees> {
         self.core.spans.clone().map(|spans| spans.finish(self.now()))
     }
 
     /// Returns the reading of a node's monotonic clock.
-    #[must_use]
     pub fn monotonic_clock_of(&self, node: NodeId) -> Time {
         self.core.monotonic(node)
     }
 
     /// Returns the senders of the notices that are on their way.
-    #[must_use]
     pub fn senders_of_open_notices(&self) -> Vec<NodeId> {
         let arrivals = self.core.agenda.iter().filter_map(|(_, event)| match event {
             Event::Arrive(Packet { from, body: Body::Call(slot), .. }) => Some((*from, self.core.posts.get(*slot))),

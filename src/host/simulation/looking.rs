@@ -13,13 +13,11 @@ use crate::{FaultId, NodeId, Notice, Request, RoleTaken, SeenPanic, SentMessage,
 
 impl Simulation {
     /// The name of a node.
-    #[must_use]
     pub fn name(&self, node: NodeId) -> &str {
         self.core.parts.get(node.0 as usize).map_or("?", |part| &part.name)
     }
 
     /// The node of this name.
-    #[must_use]
     pub fn node(&self, name: &str) -> Option<NodeId> {
         let index = self.core.parts.iter().position(|part| part.name == name)?;
         Some(NodeId(u32::try_from(index).unwrap_or(u32::MAX)))
@@ -42,7 +40,6 @@ impl Simulation {
     }
 
     /// Returns the state that a node exposes; an empty view while it is down, and for a client.
-    #[must_use]
     pub fn observe(&self, node: NodeId) -> View {
         self.view(node, View::default())
     }
@@ -69,32 +66,27 @@ impl Simulation {
     }
 
     /// Returns the first panic of a node while it reported its state.
-    #[must_use]
     pub fn panic_in_observe(&self) -> Option<&(NodeId, SeenPanic)> {
         self.panic_in_observe.get()
     }
 
     /// Whether a node's process is running.
-    #[must_use]
     pub fn is_up(&self, node: NodeId) -> bool {
         self.core.nodes[node.0 as usize].is_up
     }
 
     /// Whether a node serves requests.
-    #[must_use]
     pub fn is_ready(&self, node: NodeId) -> bool {
         let state = &self.core.nodes[node.0 as usize];
         state.is_up && state.is_ready
     }
 
     /// Whether a node has crashed, and has not become ready since.
-    #[must_use]
     pub fn is_recovering(&self, node: NodeId) -> bool {
         !self.is_ready(node) && self.core.parts[node.0 as usize].incarnation > 0 && !self.is_parked(node)
     }
 
     /// Counts the processes that have started after a crash.
-    #[must_use]
     pub fn restarted_processes(&self) -> u64 {
         let replicas = self.replica_groups().into_iter().flatten();
         replicas
@@ -103,32 +95,27 @@ impl Simulation {
     }
 
     /// Returns the role and epoch that a live node has last declared.
-    #[must_use]
     pub fn role(&self, node: NodeId) -> Option<(&'static str, u64)> {
         self.core.parts[node.0 as usize].role.filter(|_| self.is_up(node))
     }
 
     /// Returns the leader of a service: the live replica with the role `"leader"` and the highest epoch.
-    #[must_use]
     pub fn leader(&self, service: &str) -> Option<NodeId> {
         let epoch = |node: &NodeId| self.role(*node).and_then(|(role, epoch)| (role == "leader").then_some(epoch));
         self.replicas(service).filter(|node| epoch(node).is_some()).max_by_key(epoch)
     }
 
     /// Returns the number of a fault's effects, such as dropped messages, killed processes, delayed tasks and clock readings.
-    #[must_use]
     pub fn touched(&self, fault: FaultId) -> u64 {
         self.tally(fault).total()
     }
 
     /// Returns the effects of a fault by category.
-    #[must_use]
     pub fn tally(&self, fault: FaultId) -> Tally {
         self.core.touched.get(&fault).copied().unwrap_or_default()
     }
 
     /// Returns the number of messages that a fault has dropped.
-    #[must_use]
     pub fn killed(&self, fault: FaultId) -> u64 {
         self.core.killed.get(&fault).copied().unwrap_or(0)
     }
@@ -139,20 +126,17 @@ impl Simulation {
     }
 
     /// Returns the violations of the invariants of watched services ([`crate::Watch`]), in chronological order.
-    #[must_use]
     pub fn violations(&self) -> &[Violation] {
         &self.core.violations
     }
 
     /// Returns every role that a node has declared, in chronological order.
-    #[must_use]
     pub fn roles(&self) -> &[RoleTaken] {
         &self.core.roles
     }
 
     /// Returns the requests that a watched service has applied, in order ([`crate::Watch::applied`]). It is empty for other
     /// services.
-    #[must_use]
     pub fn applied(&self, service: &str) -> Cow<'_, [Request]> {
         if let Some(applied) = self.sealed.as_ref().and_then(|sealed| sealed.applied.get(service)) {
             return Cow::Borrowed(applied);
@@ -174,7 +158,6 @@ impl Simulation {
     }
 
     /// Returns the acknowledged writes that a service has discarded, as reported by its watch.
-    #[must_use]
     pub fn discarded_by(&self, service: &str) -> Vec<crate::DiscardedWrite> {
         if let Some(discarded) = self.sealed.as_ref().and_then(|sealed| sealed.discarded.get(service)) {
             return discarded.clone();
@@ -184,7 +167,6 @@ impl Simulation {
     }
 
     /// Returns the delivered notices in chronological order: see [`Context::notify`](crate::Context::notify).
-    #[must_use]
     pub fn notices(&self) -> &[Notice] {
         self.core.calls.notices()
     }
@@ -195,7 +177,6 @@ impl Simulation {
     }
 
     /// The trace so far.
-    #[must_use]
     pub const fn trace(&self) -> &Trace {
         &self.core.trace
     }
@@ -208,13 +189,11 @@ impl Simulation {
     }
 
     /// Returns the number of events so far.
-    #[must_use]
     pub const fn events(&self) -> u64 {
         self.events
     }
 
     /// Returns the message counts so far. Messages that are neither delivered nor dropped are in flight.
-    #[must_use]
     pub fn census(&self) -> Census {
         let mut census = self.core.census.clone();
         let waits = |task: &&Task| matches!(task, Task::Packet(_));
@@ -225,7 +204,6 @@ impl Simulation {
     }
 
     /// Returns a hash of the exposed state and the disks of all nodes. Two runs with the same hash have ended in the same state.
-    #[must_use]
     pub fn final_state(&self) -> u64 {
         let views: Vec<_> = self
             .nodes()

@@ -37,7 +37,6 @@ impl Simulation {
     }
 
     /// Returns the panic that has ended the run.
-    #[must_use]
     pub const fn panic(&self) -> Option<&SeenPanic> {
         self.core.panic.as_ref()
     }

@@ -65,7 +65,6 @@ impl GuardAccount {
 
 impl Simulation {
     /// Returns the statistics of all guards, by process. Those of a crashed process come before those of its successor.
-    #[must_use]
     pub fn guards(&self) -> Vec<(NodeId, GuardAccount)> {
         let mut accounts = self.core.accounts.clone();
         for node in self.nodes() {

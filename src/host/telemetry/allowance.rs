@@ -48,7 +48,6 @@ impl Simulation {
     }
 
     /// If the record of requests was dropped, returns the memory that it would need by now.
-    #[must_use]
     pub fn size_of_dropped_requests(&self) -> Option<u64> {
         self.usage.dropped_bytes_per_event.map(|bytes| bytes.saturating_mul(self.events))
     }

@@ -44,7 +44,6 @@ pub struct Excerpt {
 
 impl Excerpt {
     /// Plans a window of up to `room` records. With a `slice`, the replay goes on after the window, for an overview.
-    #[must_use]
     pub fn new(from: Time, room: u64, slice: Option<Span>, length_of_run: u64) -> Self {
         Self {
             trace: Trace::keeping(),

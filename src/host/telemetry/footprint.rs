@@ -39,7 +39,6 @@ const RECORD: u64 = 700;
 
 /// The estimated memory of a run in bytes, by what it is needed for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct Footprint {
     /// The operations of clients, including those that wait for a session.
     pub operations: u64,
@@ -59,13 +58,11 @@ pub struct Footprint {
 
 impl Footprint {
     /// Returns the least memory for a number of operations.
-    #[must_use]
     pub const fn of_operations(operations: u64) -> u64 {
         operations.saturating_mul(OPERATION)
     }
 
     /// Returns the number of records of a trace that fit into some bytes, with their spans and calls. A call has at least two records.
-    #[must_use]
     pub const fn records_in(bytes: u64) -> u64 {
         bytes / (RECORD + SPAN + CALL / 2)
     }
@@ -208,13 +205,11 @@ impl Simulation {
     }
 
     /// The number of operations that have arrived at a client.
-    #[must_use]
     pub fn operations_of(&self, client: NodeId) -> u64 {
         self.usage.by_client.get(client.0.into()).copied().unwrap_or(0)
     }
 
     /// The estimated memory of the run so far. Its time depends only on the number of replicas of stores.
-    #[must_use]
     pub fn footprint(&self) -> Footprint {
         let core = &self.core;
         let kept = core.calls.kept.needed_count() + (core.calls.withheld.len() + core.tcp.held()) as u64;

@@ -26,7 +26,6 @@ pub struct MisuseLog {
 
 /// The first reply of a node to a request that it had already answered.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct ExtraReply {
     /// The time of the reply.
     pub at: Time,
@@ -60,25 +59,21 @@ impl MisuseLog {
     }
 
     /// Whether any incarnation of the node has been ready.
-    #[must_use]
     pub fn was_ever_ready(&self, node: NodeId) -> bool {
         self.ever_ready.contains(node)
     }
 
     /// The first extra reply of a node, if it has sent any.
-    #[must_use]
     pub fn extra_reply(&self, node: NodeId) -> Option<ExtraReply> {
         self.extra_replies.get(&node).copied()
     }
 
     /// The first time at which a node has refused a request because it had dropped its inbox.
-    #[must_use]
     pub fn closed_inbox(&self, node: NodeId) -> Option<Time> {
         self.closed_inboxes.get(&node).copied()
     }
 
     /// The first panic that a node has caught, with its time.
-    #[must_use]
     pub fn caught_panic(&self, node: NodeId) -> Option<&(Time, SeenPanic)> {
         self.caught_panics.get(&node)
     }
@@ -117,12 +112,10 @@ impl Internals<'_> {
 
 impl End {
     /// Returns the end of a run that real processes cannot continue. Both texts follow the node's name.
-    #[must_use]
     pub const fn unsupported(node: NodeId, summary: Option<&'static str>, explanation: String) -> Self {
         Self::Unsupported { node, explanation, summary }
     }
 
-    #[must_use]
     pub const fn fatal_signal(node: NodeId, signal: String, log: String) -> Self {
         Self::FatalSignal { node, signal, log }
     }

@@ -19,7 +19,6 @@ impl Simulation {
     }
 
     /// Returns the kept notes in chronological order.
-    #[must_use]
     pub fn notes(&self) -> &[(Time, NodeId, String)] {
         self.core.notes.as_deref().unwrap_or_default()
     }

@@ -103,7 +103,6 @@ impl Simulation {
     }
 
     /// Returns the names of the gauges that any of these nodes has set.
-    #[must_use]
     pub fn gauges(&self, nodes: &[NodeId]) -> BTreeSet<&'static str> {
         let series = self.core.readings.series.iter().flatten();
         let gauges = series.filter(|((node, _), series)| series.kind == ReadingKind::Gauge && nodes.contains(node));
@@ -114,7 +113,6 @@ impl Simulation {
     /// ([`Context::gauge`](crate::Context::gauge)), each duration ([`Context::measure`](crate::Context::measure), in
     /// nanoseconds), each [computation](COMPUTED), or each increment of a counter ([`Context::count`](crate::Context::count)).
     /// It is empty unless the simulation keeps its calls or its trace.
-    #[must_use]
     pub fn readings(&self, node: NodeId, name: &'static str) -> &[(Time, u64)] {
         let series = self.core.readings.series.as_ref();
         series.and_then(|series| series.get(&(node, name))).map_or(&[], |series| series.values.as_slice())

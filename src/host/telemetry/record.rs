@@ -94,7 +94,6 @@ impl Tag {
     ];
 
     /// The tag with this number.
-    #[must_use]
     pub fn from_number(number: u8) -> Option<Self> {
         Self::ALL.get(usize::from(number).checked_sub(1)?).copied()
     }
@@ -154,7 +153,6 @@ pub struct Census {
 
 impl Census {
     /// Whether every message ended exactly once.
-    #[must_use]
     pub fn balances(&self) -> bool {
         self.sent + self.duplicated == self.delivered + self.dropped.values().sum::<u64>() + self.in_flight
     }
@@ -176,7 +174,6 @@ impl DropCause {
     }
 
     /// The name of the cause with this number.
-    #[must_use]
     pub fn name_of(number: u64) -> Option<&'static str> {
         let all = [
             Self::Loss(None),

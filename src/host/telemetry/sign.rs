@@ -218,7 +218,6 @@ impl Simulation {
     }
 
     /// Returns the node at which a trigger has fired.
-    #[must_use]
     pub fn firing_node(&self, trigger: usize) -> Option<NodeId> {
         self.core.lookouts.waiting.get(trigger)?.firing_node
     }

@@ -95,13 +95,11 @@ impl Tally {
     }
 
     /// Returns the number of effects in one category.
-    #[must_use]
     pub const fn of(&self, what: Touch) -> u64 {
         self.0[what as usize]
     }
 
     /// Returns the total number of effects.
-    #[must_use]
     pub fn total(&self) -> u64 {
         self.0.iter().sum()
     }

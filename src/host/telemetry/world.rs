@@ -74,7 +74,6 @@ impl<'a> World<'a> {
 
 impl Simulation {
     /// Returns what has really happened so far.
-    #[must_use]
     pub fn world(&self) -> World<'_> {
         World::of(&self.core)
     }

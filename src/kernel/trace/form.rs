@@ -26,7 +26,6 @@ pub struct DecodedTrace {
 
 /// Why some bytes are not a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TraceError {
     /// They do not start as a trace does.
     NotATrace,
@@ -87,14 +86,12 @@ impl DecodedTrace {
     }
 
     /// The text of a record's label; empty for one of another trace.
-    #[must_use]
     pub fn label(&self, id: LabelId) -> &str {
         self.labels.get(id.0 as usize).map_or("", |text| text)
     }
 
     /// Returns the sequence number of the first record whose fact differs between the two traces, or that only one of them has.
     /// Causes and labels are not compared.
-    #[must_use]
     pub fn first_difference(&self, other: &Self) -> Option<usize> {
         let both = self.records.len().min(other.records.len());
         let differs = |&n: &usize| self.records[n].fact != other.records[n].fact;

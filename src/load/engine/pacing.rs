@@ -15,7 +15,6 @@ pub(super) type WaitingRetries = VecDeque<(u32, u32, Attempt)>;
 
 impl Load {
     /// Returns the operations that have ended, in the order of their ends.
-    #[must_use]
     pub fn ended_operations(&self) -> &[Operation] {
         &self.recording.history.operations
     }

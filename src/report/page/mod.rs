@@ -127,7 +127,6 @@ const STYLE: &str = concat!(
 const FRAME: &str = include_str!("web/page.html");
 
 /// Returns the page of one run, or of two side by side. The diagrams show the traces, so the runs must have kept theirs.
-#[must_use]
 pub fn page(sides: &[Side<'_>]) -> String {
     let titles: Vec<_> = sides.iter().map(|side| side.scenario.title.as_str()).collect();
     let body = "<noscript>This page draws a run with JavaScript. Nothing is fetched from a network.</noscript>";

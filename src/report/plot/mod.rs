@@ -36,7 +36,6 @@ pub struct Plotted<'a> {
 }
 
 /// Returns the file name and the content of each plot that the sweep's data allows.
-#[must_use]
 pub fn plots(plotted: Plotted<'_>) -> Vec<(String, String)> {
     let plots = Study { plotted, confidence: None, duration: None, faults: &[] }.standard_plots();
     plots.iter().map(|plot| (format!("{}.svg", plot.name), plot.svg())).collect()

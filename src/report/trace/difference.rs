@@ -11,7 +11,6 @@ const CAUSES: usize = 6;
 
 /// Describes the first event at which two traces differ, with its causes on both sides. Returns `None` if they are
 /// equal, which a truncated trace never is.
-#[must_use]
 pub fn difference(one: &TraceFile, other: &TraceFile) -> Option<String> {
     let first = one.trace.first_difference(&other.trace);
     let comparable = known_start(one).min(known_start(other));

@@ -177,7 +177,6 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
 
 /// Encodes a run's trace in its canonical binary form, after a descriptive header. Returns `None` if the run did not
 /// keep its trace. `scenario` is the scenario's name.
-#[must_use]
 pub fn trace_file(scenario: &str, run: &Run) -> Option<Vec<u8>> {
     if !run.trace.is_keeping() {
         return None;
@@ -195,7 +194,6 @@ pub struct TraceFile {
 
 impl TraceFile {
     /// Returns the trace of a run, or `None` if it was not kept. `scenario` is the scenario's name.
-    #[must_use]
     pub fn of(scenario: &str, run: &Run) -> Option<Self> {
         Self::decode(&trace_file(scenario, run)?).ok()
     }
@@ -212,13 +210,11 @@ impl TraceFile {
     }
 
     /// Returns the number of events.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.trace.records.len()
     }
 
     /// Whether the trace has no events.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.trace.records.is_empty()
     }

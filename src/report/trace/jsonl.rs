@@ -17,7 +17,6 @@ const VERSION: u32 = 1;
 
 impl Selection {
     /// The selected events as JSONL, behind the header.
-    #[must_use]
     pub fn jsonl(&self, file: &TraceFile) -> String {
         write(file, self)
     }

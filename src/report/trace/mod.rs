@@ -68,7 +68,6 @@ impl TraceForm {
     }
 
     /// The form of this name.
-    #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|form| form.name() == name)
     }

@@ -27,7 +27,6 @@ pub struct Selection {
 
 impl Selection {
     /// Returns an error message if the selection names something that the trace lacks.
-    #[must_use]
     pub fn mistake(&self, file: &TraceFile) -> Option<String> {
         let names: Vec<_> = file.nodes().into_iter().map(|node| file.name(node)).collect();
         let names = names.iter().map(AsRef::as_ref).gather();
@@ -41,7 +40,6 @@ impl Selection {
     }
 
     /// The selected events in words, one a line.
-    #[must_use]
     pub fn lines(&self, file: &TraceFile) -> String {
         let reading = TraceReading::new(file);
         let width = file.len().to_string().len();

@@ -12,7 +12,6 @@ use super::reading::TraceReading;
 
 /// Describes the chain of causes of an event, the earliest first, with at most `depth` causes (0 for all). Returns
 /// `None` if there is no such event.
-#[must_use]
 pub fn why(file: &TraceFile, event: usize, depth: usize) -> Option<String> {
     file.records().get(event)?;
     let reading = TraceReading::new(file);

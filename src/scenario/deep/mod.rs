@@ -74,7 +74,6 @@ impl Scenario {
     }
 
     /// Whether its seeds make the deep search.
-    #[must_use]
     pub const fn is_deep(&self) -> bool {
         self.deep.is_some()
     }
@@ -87,14 +86,12 @@ impl Scenario {
     }
 
     /// Returns the name of the client or service of this design for which a name in one of its recipes stands.
-    #[must_use]
     pub fn owner_behind<'n>(&self, name: &'n str) -> &'n str {
         let mut stems = std::iter::successors(Some(name), |name| Some(name.rsplit_once('_')?.0));
         stems.find(|stem| load::is_taken(self, stem)).unwrap_or(name)
     }
 
     /// Whether it has what shrinking leaves of a hunt's failure: scripts, generated faults, and only expectations that a hunt judges.
-    #[must_use]
     pub fn looks_hunted_and_shrunk(&self) -> bool {
         self.has_only_scripts()
             && self.plan.faults.iter().any(|fault| fault.nemesis.as_deref() == Some(CHAOS))
@@ -109,20 +106,17 @@ impl Scenario {
     }
 
     /// Whether the file states a check of data that a deep search judges, so that it gets none by default.
-    #[must_use]
     pub fn expects_safety(&self) -> bool {
         self.expectations_of_data().next().is_some()
     }
 
     /// Returns the names of the implied checks of data that its deep search leaves out. They are known once the system is probed.
-    #[must_use]
     pub fn unjudged_checks(&self) -> Vec<String> {
         let profile = self.deep.as_ref().and_then(|search| search.profile.get());
         profile.map(|profile| hypothesis::unjudged_checks(self, profile)).unwrap_or_default()
     }
 
     /// Returns a sentence for each failover that the probe has measured from the answers to clients, or has waited for in vain.
-    #[must_use]
     pub fn hidden_failovers(&self) -> Vec<String> {
         let Some(profile) = self.deep.as_ref().and_then(|search| search.profile.get()) else { return Vec::new() };
         let sentences = profile.hidden_failovers.iter().map(|HiddenFailover { replica, length, has_ended }| {
@@ -138,14 +132,12 @@ impl Scenario {
     }
 
     /// Whether its runs show all changes of leader. A user's kind may have leaders without declaring them.
-    #[must_use]
     pub fn shows_leaders(&self) -> bool {
         let profile = self.deep.as_ref().and_then(|search| search.profile.get());
         !self.has_own_kinds || profile.is_some_and(|profile| !profile.services_with_leader.is_empty())
     }
 
     /// Explains why its deep search cannot pass: the file asks about data, but the search judges none of its expectations.
-    #[must_use]
     pub fn doubt_about_hunt(&self) -> Option<String> {
         let names = self.expectations_set_aside()?;
         let asks_about_data = self.hypothesis.clauses().iter().any(hypothesis::is_about_values);
@@ -160,7 +152,6 @@ impl Scenario {
     }
 
     /// Returns the names of the expectations that its deep search does not judge, or `None` if it has no such search.
-    #[must_use]
     pub fn expectations_set_aside(&self) -> Option<Vec<String>> {
         self.deep.as_ref().map(|_| self.hypothesis.set_aside_under_deep())
     }

@@ -9,7 +9,6 @@ use crate::model::scenario::{Scenario, ServiceSpec};
 #[doc(hidden)]
 impl Scenario {
     /// Returns a sentence for each group of services that its deep search spares the same faults.
-    #[must_use]
     pub fn spared_faults(&self) -> Vec<String> {
         let Some(search) = &self.deep else { return Vec::new() };
 
@@ -27,7 +26,6 @@ impl Scenario {
     }
 
     /// Returns the everyday faults that its deep search spares a store, such as `crashes of db`. Its data may not survive them.
-    #[must_use]
     pub fn spared_everyday_faults(&self) -> Vec<String> {
         let Some(search) = &self.deep else { return Vec::new() };
         let stores =

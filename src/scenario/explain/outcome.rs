@@ -272,12 +272,10 @@ pub struct ExpectationChecks<'c> {
 
 impl ExpectationChecks<'_> {
     /// Returns the combined verdict, or `None` if the expectation concerns no service.
-    #[must_use]
     pub fn verdict(&self) -> Option<Verdict> {
         self.checks.iter().map(|check| check.verdict).reduce(Verdict::and)
     }
 
-    #[must_use]
     pub fn holds(&self) -> bool {
         self.verdict() == Some(Verdict::Holds)
     }

@@ -19,7 +19,6 @@ const INESSENTIAL: [&str; 10] = [
 ];
 
 /// Hashes the part of a file that decides its run.
-#[must_use]
 pub fn fingerprint(file: &Value) -> String {
     let mut essential = file.clone();
     if let Some(fields) = essential.as_object_mut() {
@@ -29,13 +28,11 @@ pub fn fingerprint(file: &Value) -> String {
 }
 
 /// Whether a file has the fingerprint that its `found_in` states.
-#[must_use]
 pub fn is_unedited(file: &Value) -> bool {
     file["found_in"]["fingerprint"] == fingerprint(file)
 }
 
 /// Prints a value without its notes, and so that a formatter that sorts keys or writes `1.0` as `1` changes nothing.
-#[must_use]
 pub fn canonical(value: &Value) -> String {
     match value {
         Value::Object(fields) => {

@@ -74,7 +74,6 @@ impl WrittenGrid {
 }
 
 /// Returns the pointer for a key of a grid, which is a pointer or the name of a parameter.
-#[must_use]
 pub fn pointer_of(key: &str) -> String {
     match key {
         "variant" => "/variant".to_owned(),

@@ -271,7 +271,6 @@ impl Document {
     }
 
     /// Returns the file with its included schedules written out, so that it needs no other file. Its parameters stay.
-    #[must_use]
     pub fn self_contained(&self) -> Value {
         let mut file = self.tree().to_value();
         let expansion = expand(self, &mut self.problems()).filter(|_| !self.included().is_empty());

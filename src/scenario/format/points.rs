@@ -91,7 +91,6 @@ pub(crate) fn switches(
 }
 
 /// Generates the Markdown of `docs/reference/points.md`, which lists the points of each kind.
-#[must_use]
 pub fn points_page(registry: &Registry) -> String {
     let mut page = String::from(
         "# Points\n\nA point is a place in the code of a kind's nodes where a rare behaviour may occur \

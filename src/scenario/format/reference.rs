@@ -25,7 +25,6 @@ parts work together, and the [units](scenario-format.md#values).
 const MOST_ROWS: usize = 10;
 
 /// Generates the Markdown of `docs/reference/scenario-reference.md` for the kinds of service in this registry.
-#[must_use]
 pub fn reference_page(registry: &Registry) -> String {
     let schema = Scenario::plain_schema(registry);
     let mut page = INTRO.to_owned();

@@ -14,7 +14,6 @@ use crate::reader::tree::{Tree, TreeValue};
 impl Document {
     /// Returns the names of the files that the document's rate schedules refer to, and of the CSV files that its sweep,
     /// variants or controls may substitute for them.
-    #[must_use]
     pub fn schedule_files(&self) -> BTreeSet<String> {
         let mut names = self.files_in_use();
         if !names.is_empty() {

@@ -77,7 +77,6 @@ impl Scenario {
 
     /// Whether the clients' history may omit requests that their stores received. This is the case if the scenario has side calls
     /// or endpoints, or if a handler that follows a change feed writes to one of these stores.
-    #[must_use]
     pub fn has_partial_history(&self) -> bool {
         let of_clients: BTreeSet<usize> = self.called().iter().flat_map(|&it| self.routes.stores(it)).gather();
         let writes_there = |service: usize| {

@@ -46,7 +46,6 @@ impl Control {
     }
 
     /// Returns the first or the last setting, whichever is farther from the current one.
-    #[must_use]
     pub const fn far_end(&self) -> usize {
         let last = self.settings.len().saturating_sub(1);
         if self.now * 2 > last { 0 } else { last }

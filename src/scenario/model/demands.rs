@@ -13,7 +13,6 @@ use crate::model::scenario::Scenario;
 #[doc(hidden)]
 impl Scenario {
     /// Returns the guarantees that protect its expectations.
-    #[must_use]
     pub fn demanded_guarantees(&self) -> Vec<Guarantee> {
         let mut demanded = Vec::new();
         for clause in self.hypothesis.clauses() {
@@ -27,7 +26,6 @@ impl Scenario {
     }
 
     /// Whether a service calls two others that lead to different ones of the stores that an expectation compares.
-    #[must_use]
     pub fn has_dual_write(&self) -> bool {
         let mut compared = BTreeSet::new();
         for clause in self.hypothesis.clauses() {
@@ -50,7 +48,6 @@ impl Scenario {
     }
 
     /// Whether a store works with quorums, and no service promises linearizability.
-    #[must_use]
     pub fn has_only_weak_quorums(&self) -> bool {
         self.services().any(|(_, kind)| kind.declaration().has_quorums())
             && self.services().all(|(_, kind)| !kind.promises().contains(&Promise::Linearizable))

@@ -16,7 +16,6 @@ impl Scenario {
     }
 
     /// Whether a service runs unmodified processes.
-    #[must_use]
     pub fn has_processes(&self) -> bool {
         self.external_services().next().is_some()
     }

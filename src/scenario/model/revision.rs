@@ -20,7 +20,6 @@ pub fn stamp(file: &mut Value) {
 
 /// A kept failure that another revision of the simulation has stored. Its run may have changed since.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct ForeignFailure {
     /// `None` for the files of releases before 0.7.0, which name no revision.
     pub revision: Option<u32>,

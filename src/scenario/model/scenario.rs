@@ -395,7 +395,6 @@ impl Scenario {
 
     /// Whether work that is still open at the end of `settle` is late. A probe has to be short, so it always has a
     /// deadline.
-    #[must_use]
     pub fn settle_is_deadline(&self) -> bool {
         self.settle_without_deadline != Some(self.settle) || self.is_probe()
     }
@@ -433,14 +432,12 @@ impl Scenario {
     }
 
     /// Whether a value was changed after the file was read, so that its story and its question may be about another system.
-    #[must_use]
     pub const fn is_changed(&self) -> bool {
         self.context.is_changed
     }
 
     /// Returns the resolved file to save for runs with this seed. The question and the answer are cleared if they do not describe
     /// these runs.
-    #[must_use]
     pub fn resolved_for(&self, seed: u64) -> Value {
         let mut resolved = self.resolved.clone();
         if self.answer_for(seed) != self.answer {
@@ -450,55 +447,46 @@ impl Scenario {
     }
 
     /// Whether the file says that it has no hypothesis.
-    #[must_use]
     pub const fn only_measures(&self) -> bool {
         self.only_measures
     }
 
     /// Returns the verdict with which the scenario passes in a suite.
-    #[must_use]
     pub const fn expected_verdict(&self) -> ExpectedVerdict {
         self.expected_verdict
     }
 
     /// Whether the file has parameters, so that a pointer into the resolved scenario may lead nowhere in the file.
-    #[must_use]
     pub const fn has_parameters(&self) -> bool {
         self.has_parameters
     }
 
     /// Whether its runs may depend on the code of a user, whose changes no version or revision shows.
-    #[must_use]
     pub const fn may_run_own_code(&self) -> bool {
         self.has_own_kinds || self.has_extended_registry
     }
 
     /// If this is a kept failure of another revision of the simulation, returns what is known about it.
-    #[must_use]
     pub const fn foreign_failure(&self) -> Option<ForeignFailure> {
         self.foreign_failure
     }
 
     /// Returns the names of the services that are real programs with sockets.
-    #[must_use]
     pub fn programs(&self) -> Vec<String> {
         self.services.iter().filter(|it| it.what.declaration().is_program()).map(|it| it.name.clone()).collect()
     }
 
     /// Whether it has clients and all of them follow a script, as in a shrunk failure. Every seed then has the same operations.
-    #[must_use]
     pub fn has_only_scripts(&self) -> bool {
         !self.clients.is_empty() && self.clients.iter().all(|it| matches!(it.written.workload, Workload::Scripted(_)))
     }
 
     /// Returns the columns of the figures that the file wants plotted.
-    #[must_use]
     pub fn plotted(&self) -> &[String] {
         &self.plotted
     }
 
     /// Returns the pointers to the faults and nemeses of a neutral strength, such as a loss of 0%, that have no field `muted`.
-    #[must_use]
     pub fn neutral_faults(&self) -> &[String] {
         &self.neutral_faults
     }
@@ -510,7 +498,6 @@ impl Scenario {
     }
 
     /// Whether a search for weaknesses has something to review: a generated load on services, or objectives that a hunt sets aside.
-    #[must_use]
     pub fn is_worth_a_review(&self) -> bool {
         let has_load =
             self.clients.iter().any(|client| matches!(client.written.workload, partita_load::Workload::Generated(_)));

@@ -400,7 +400,6 @@ impl Topology {
     }
 
     /// Returns the services that a compromised service can call, directly or through others.
-    #[must_use]
     pub fn reach_of<'a>(&'a self, service: &'a str) -> Vec<&'a str> {
         let mut reached = BTreeSet::from([service]);
         loop {

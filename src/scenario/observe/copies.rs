@@ -13,7 +13,6 @@ pub type Versions = BTreeMap<Option<Key>, u64>;
 #[doc(hidden)]
 impl Scenario {
     /// Returns the replicas of each service or shard that has several copies of its data.
-    #[must_use]
     pub fn copy_groups(&self) -> Vec<Vec<NodeId>> {
         let mut groups = Vec::new();
         let mut first = 0;
@@ -45,7 +44,6 @@ pub struct HeldCopies {
 
 impl HeldCopies {
     /// Inspects the replicas of one of [`Scenario::copy_groups`].
-    #[must_use]
     pub fn of(simulation: &Simulation, nodes: &[NodeId]) -> Self {
         // Replicas without roles, such as those of a transactional store, each count their own log.
         let shares_log = nodes.iter().any(|&node| simulation.role(node).is_some());
@@ -79,26 +77,22 @@ impl HeldCopies {
     }
 
     /// The number of objects that were inspected, which is the cost of [`Self::of`].
-    #[must_use]
     pub const fn objects(&self) -> usize {
         self.objects
     }
 
     /// The newest versions in the group.
-    #[must_use]
     pub const fn newest(&self) -> &Versions {
         &self.newest
     }
 
     /// Whether a replica believes that it leads.
-    #[must_use]
     pub fn is_leader(&self, place: usize) -> bool {
         self.leaders.contains(&place)
     }
 
     /// Returns how far a replica is behind: in entries of a shared log, or else in objects. It counts only where the replica lacks
     /// a version of `wanted`.
-    #[must_use]
     pub fn lag(&self, place: usize, wanted: &Versions) -> u64 {
         let held = &self.held[place];
         let mut lag = 0;

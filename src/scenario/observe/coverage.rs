@@ -65,7 +65,6 @@ pub struct Covered {
 
 impl Covered {
     /// Returns the covered names of one aspect.
-    #[must_use]
     pub const fn of(&self, aspect: Aspect) -> &BTreeSet<String> {
         match aspect {
             Aspect::Path => &self.paths,

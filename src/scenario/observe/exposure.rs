@@ -14,7 +14,6 @@ const STARVED_BELOW: usize = 20;
 
 /// The counts of one run, or the sums of many.
 #[derive(Clone, Copy, Default, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Exposure {
     /// The faults that had an effect.
     pub faults: u64,

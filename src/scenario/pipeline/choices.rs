@@ -110,7 +110,6 @@ impl RunInProgress<'_> {
     }
 
     /// The number of postponed faults that have not started.
-    #[must_use]
     pub fn put_off_count(&self) -> usize {
         self.put_off.len()
     }
@@ -159,7 +158,6 @@ impl RunInProgress<'_> {
     }
 
     /// The name of a node.
-    #[must_use]
     pub fn name(&self, node: NodeId) -> &str {
         self.active.simulation.name(node)
     }

@@ -162,7 +162,6 @@ fn first_fault(run: &Run) -> Option<Time> {
 #[doc(hidden)]
 impl Scenario {
     /// Returns the width of a slice in the charts of a run.
-    #[must_use]
     pub fn slice_width(&self) -> Span {
         rounded(self.duration.as_nanos() / SLICES)
     }

@@ -12,7 +12,6 @@ const COSTLY_OPERATION: u64 = 10_000;
 #[doc(hidden)]
 impl Scenario {
     /// Forecasts the memory of a run. Unless the run is plainly small, this simulates its start.
-    #[must_use]
     pub fn forecast(&self, seed: u64) -> MemoryForecast {
         // A deep search draws short runs, whatever the file's load is, and drawing one would need its probe.
         if self.deep.is_some() {
@@ -35,7 +34,6 @@ impl Scenario {
     }
 
     /// The number of simultaneous runs whose forecasts together stay within the memory limit; at least one.
-    #[must_use]
     pub fn runs_at_once(&self) -> usize {
         // Some seeds of a deep search keep the file's load and duration.
         let least = MemoryForecast::of_operations(self, ExpectedLoad::new(self, &self.plan).least());

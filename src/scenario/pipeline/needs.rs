@@ -73,7 +73,6 @@ impl Needs<'_> {
     pub const CAUSES: Self = Self { explanations: true, final_state: true, requests: true, ..Self::FIGURES };
 
     /// Returns the needs of [`Scenario::run`]: the causes, and the trace from its start if that is kept.
-    #[must_use]
     pub const fn of_full_run(keep_trace: bool) -> Self {
         Self { export: keep_trace, from: Some(Time::ZERO), ..Self::CAUSES }
     }

@@ -15,7 +15,6 @@ const SATURATED: u64 = BILLION / 10 * 9;
 #[doc(hidden)]
 impl Run {
     /// Returns each shard's share of a service's requests. The result is empty if the service has no shards.
-    #[must_use]
     pub fn shares_of_shards(&self, service: &str) -> Vec<Quantity> {
         let is_of_shard = |figure: &&Figure| matches!(&figure.subject, Subject::Service(name) if parse_shard_name(name).is_some_and(|it| it.0 == service));
         let shares = self.figures.iter().filter(|figure| figure.name == SHARE_OF_REQUESTS);
@@ -23,7 +22,6 @@ impl Run {
     }
 
     /// The saturated replica with the most waiting time, if a replica was saturated. The waits of its own calls do not count.
-    #[must_use]
     pub fn bottleneck(&self) -> Option<&ReplicaLoad> {
         let is_saturated = |load: &&ReplicaLoad| {
             load.busy_share() >= Some(SATURATED) && load.own_backlog.0.is_some_and(|(most, _)| most > 1)

@@ -12,7 +12,6 @@ use crate::format::clients::BATCH;
 
 /// Returns the resolved scenario of a run with scripted clients. Each script lists the client's operations and the replica that
 /// each operation contacted first. A batch job is left unchanged, because the start of each item depends on earlier answers.
-#[must_use]
 pub fn scripted(run: &Run) -> Value {
     let mut scripted = run.resolved.clone();
     for (index, name) in (0u32..).zip(&run.history().clients) {

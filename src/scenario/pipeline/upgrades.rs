@@ -9,7 +9,6 @@ use crate::reader::document::Document;
 use crate::reader::tree::escaped;
 
 /// A design after an upgrade, and after those that its file lists before it.
-#[non_exhaustive]
 pub struct UpgradedDesign {
     /// The name of the upgraded service.
     pub service: String,

@@ -313,7 +313,6 @@ impl Document {
     }
 
     /// Returns the content of the file before its migration.
-    #[must_use]
     pub fn as_stored(&self) -> Value {
         self.stored_form().map_or_else(|| self.tree.to_value(), |stored| stored.file.clone())
     }

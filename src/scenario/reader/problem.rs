@@ -46,14 +46,12 @@ pub struct Problem {
 
 impl Problem {
     /// A problem at a place.
-    #[must_use]
     pub fn new(place: &Place, says: impl Into<String>) -> Self {
         Self { place: place.clone(), says: says.into(), label: None, help: None }
     }
 
     /// Reports an unknown name: `no node is named "stoer-1"`. The label suggests the nearest `known` name, and the help lists
     /// all of them if they fit on a line.
-    #[must_use]
     pub fn unknown_name<'a>(
         place: &Place,
         noun: &str,
@@ -319,7 +317,6 @@ impl Error for Problems {}
 
 /// Returns the candidate nearest to a misspelt name, within one edit per three characters and ignoring case. Of equally near
 /// candidates it returns the first.
-#[must_use]
 pub fn closest<'a>(name: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     closest_of(name, &mut candidates.into_iter())
 }

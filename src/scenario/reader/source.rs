@@ -11,7 +11,6 @@ pub struct Source {
 
 impl Source {
     /// Line and column of a byte position, both from 1; a column is a character.
-    #[must_use]
     pub fn line_and_column(&self, position: usize) -> (usize, usize) {
         let before = self.text.get(..position).unwrap_or(&self.text);
         let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);

@@ -43,7 +43,6 @@ pub struct Member {
 
 impl Tree {
     /// The value under a key of an object.
-    #[must_use]
     pub fn get(&self, key: &str) -> Option<&Self> {
         match &self.node {
             TreeValue::Object(members) => members.iter().find(|member| member.key == key).map(|member| &member.value),
@@ -52,13 +51,11 @@ impl Tree {
     }
 
     /// The part at a JSON Pointer (RFC 6901).
-    #[must_use]
     pub fn pointer(&self, pointer: &str) -> Option<&Self> {
         pointer_tokens(pointer)?.iter().try_fold(self, |tree, token| tree.child(token))
     }
 
     /// Returns the child that one pointer token names.
-    #[must_use]
     pub(crate) fn child(&self, token: &str) -> Option<&Self> {
         match &self.node {
             TreeValue::List(items) => items.get(list_index(token)?),
@@ -88,7 +85,6 @@ impl Tree {
 
     /// Returns the value without positions. Integers that fit in 64 bits are exact; other numbers become the nearest double
     /// (`serde_json`'s own parser may be one bit off).
-    #[must_use]
     pub fn to_value(&self) -> Value {
         match &self.node {
             TreeValue::Null => Value::Null,

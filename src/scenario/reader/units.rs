@@ -100,7 +100,6 @@ pub(crate) fn rate_or_zero(text: &str) -> Result<f64, String> {
 }
 
 /// Returns the events per second of a rate such as `200/s`, if the text is one.
-#[must_use]
 pub fn per_second(text: &str) -> Option<f64> {
     rate_or_zero(text).ok()
 }

@@ -75,7 +75,6 @@ impl MemoryForecast {
     }
 
     /// Returns a warning if the run is large, or may reach its limit.
-    #[must_use]
     pub fn warning(&self) -> Option<String> {
         if self.needed > self.limit - self.limit / 10 {
             return Some(format!("{}. To be sure of a verdict, {}.", self.words(), advice(self.needed)));
@@ -95,13 +94,11 @@ impl MemoryForecast {
     }
 
     /// Whether the run is so long, or so near its limit, that it should record its requests only if that proves necessary.
-    #[must_use]
     pub fn is_long(&self) -> bool {
         self.with_requests() >= LONG.min(self.limit / 4)
     }
 
     /// If the record of requests is so large that an attempt to keep it would only waste time, returns the note that says so.
-    #[must_use]
     pub fn note_on_hopeless_requests(&self) -> Option<String> {
         let is_hopeless = self.requests > LARGE && self.with_requests() > self.limit.saturating_add(self.limit / 4);
         is_hopeless.then(|| note_on_dropped_requests(self.with_requests(), self.limit))

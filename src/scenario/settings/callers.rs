@@ -7,7 +7,6 @@ use crate::reader::input::role::{Part, Role};
 
 /// A service, a client or one of their calls. It has no pointer, so that a call stays the same if other steps are added.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Guarantor {
     /// The service or the client.
     pub name: String,
@@ -23,13 +22,11 @@ pub struct Guarantor {
 
 impl Guarantor {
     /// Whether the other call makes the same operation, in a branch within this one's.
-    #[must_use]
     pub fn encloses(&self, other: &Self) -> bool {
         self.operation == other.operation && other.branch.starts_with(&self.branch)
     }
 
     /// Whether the two differ at most in their branch and their operation.
-    #[must_use]
     pub fn is_alike(&self, other: &Self) -> bool {
         self.name == other.name
             && self.callee == other.callee

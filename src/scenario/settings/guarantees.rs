@@ -18,7 +18,6 @@ pub type DesignGuarantees = Vec<(Guarantor, BTreeSet<Guarantee>)>;
 #[doc(hidden)]
 impl Scenario {
     /// Returns what the design guarantees without a run.
-    #[must_use]
     pub fn guarantees(&self) -> DesignGuarantees {
         let index = self.indexed();
         let services = index.parts(Part::Service).zip(0..);

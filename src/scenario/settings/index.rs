@@ -16,7 +16,6 @@ static UNKNOWN: Outline = Outline::EMPTY;
 
 /// The parts of a scenario within which a setting stands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct SettingOwner<'a> {
     /// The outermost part: a service, a client, a fault or a nemesis.
     pub part: Option<Part>,
@@ -43,14 +42,12 @@ impl<'a> SettingOwner<'a> {
     }
 
     /// Whether the owner is a service or a client.
-    #[must_use]
     pub const fn is_design(&self) -> bool {
         matches!(self.part, Some(Part::Service | Part::Client))
     }
 }
 
 /// A value of a scenario, with the values within it. The root is the whole index.
-#[non_exhaustive]
 pub struct IndexedSetting<'a> {
     pub pointer: String,
     /// The key of the value. It is empty for an element of a list.
@@ -72,13 +69,11 @@ pub struct IndexedSetting<'a> {
 #[doc(hidden)]
 impl Scenario {
     /// Returns the outline of all files with this scenario's kinds.
-    #[must_use]
     pub const fn file_outline(&self) -> &Outline {
         &self.outline
     }
 
     /// Returns the index of the resolved scenario.
-    #[must_use]
     pub fn indexed(&self) -> IndexedSetting<'_> {
         IndexedSetting::of(&self.resolved, &self.outline)
     }
@@ -86,7 +81,6 @@ impl Scenario {
 
 impl<'a> IndexedSetting<'a> {
     /// Returns the index of a file without parameters. It has defaults only as far as the file is resolved.
-    #[must_use]
     pub fn of(file: &'a Value, outline: &'a Outline) -> Self {
         let root = Self {
             pointer: String::new(),
@@ -156,7 +150,6 @@ impl<'a> IndexedSetting<'a> {
     }
 
     /// Whether the setting has this role, and has not just inherited it.
-    #[must_use]
     pub fn is(&self, role: Role) -> bool {
         self.role == Some(role) && !self.inherits_role
     }
@@ -175,19 +168,16 @@ impl<'a> IndexedSetting<'a> {
     }
 
     /// Returns the settings of a service's kind, or of a fault's family.
-    #[must_use]
     pub fn kind(&self) -> Option<&Self> {
         self.children.iter().find(|child| child.field.is_some_and(|field| field.is_kind))
     }
 
     /// Whether the kind or family has a field with this role, written or not.
-    #[must_use]
     pub fn kind_takes(&self, role: Role) -> bool {
         self.kind().is_some_and(|kind| kind.outline.fields().iter().any(|field| field.outline.role == Some(role)))
     }
 
     /// Returns the value if it is a duration. A text is none, whatever it says.
-    #[must_use]
     pub fn span(&self) -> Option<Span> {
         let is_duration = self.outline.all_domains().any(|it| matches!(it, Domain::Duration | Domain::MaybeDuration));
         units::duration(self.value.as_str().filter(|_| is_duration)?).ok()
@@ -199,19 +189,16 @@ impl<'a> IndexedSetting<'a> {
     }
 
     /// Returns the first setting with this role if it is a plain duration, and no distribution or trigger.
-    #[must_use]
     pub fn span_for(&self, role: Role) -> Option<Span> {
         self.with_role(role).next()?.span()
     }
 
     /// Returns the first count with this role.
-    #[must_use]
     pub fn count_for(&self, role: Role) -> Option<u64> {
         self.with_role(role).next()?.value.as_count()
     }
 
     /// Returns the smallest value of a count.
-    #[must_use]
     pub fn least(&self) -> Option<u64> {
         self.outline
             .all_domains()
@@ -219,7 +206,6 @@ impl<'a> IndexedSetting<'a> {
     }
 
     /// Whether the value is `true`, the word that stands for it, or a share above zero.
-    #[must_use]
     pub fn is_on(&self) -> bool {
         match self.value {
             Value::Bool(is_on) => *is_on,

@@ -12,13 +12,11 @@ type TimeMap<'m> = &'m dyn Fn(&IndexedSetting<'_>, &IndexedSetting<'_>, Span) ->
 
 impl IndexedSetting<'_> {
     /// Whether this is a fault, a nemesis or a scripted operation.
-    #[must_use]
     pub const fn is_event(&self) -> bool {
         matches!(self.outline.part, Some(Part::Fault | Part::Nemesis | Part::Operation))
     }
 
     /// Returns the value with each duration of each event replaced, also within distributions. The length of the run stays.
-    #[must_use]
     pub fn retime(&self, map: TimeMap<'_>) -> Value {
         self.retime_within(None, map).unwrap_or_default()
     }

@@ -74,7 +74,6 @@ pub struct EndpointName {
 }
 
 impl EndpointName {
-    #[must_use]
     pub fn new(name: String) -> Self {
         Self { id: EndpointId::new(&name), name }
     }
@@ -122,7 +121,6 @@ pub struct UndoSpec {
 
 impl CallStep {
     /// Returns a call with the default settings.
-    #[must_use]
     pub fn to(service: String) -> Self {
         Self { service, ..Self::default() }
     }
@@ -196,7 +194,6 @@ impl HandlerStep {
     }
 
     /// Returns a call among these steps that has `fencing` and is under no lock.
-    #[must_use]
     pub fn fenced_without_lock(steps: &[Self]) -> Option<&CallStep> {
         steps.iter().find_map(|step| match step {
             Self::Call(call) => call.is_fenced.then_some(&**call),
@@ -206,7 +203,6 @@ impl HandlerStep {
     }
 
     /// Returns these steps and all steps within them, in the order of the file.
-    #[must_use]
     pub fn flattened(steps: &[Self]) -> Vec<&Self> {
         let with_inner =
             |step| std::iter::once(step).chain(Self::branches(step).into_iter().flat_map(Self::flattened));

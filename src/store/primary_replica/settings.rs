@@ -102,7 +102,6 @@ impl PrimaryReplicaSafeguard {
 
 impl PrimaryReplica {
     /// Returns the number of nodes, including the witnesses.
-    #[must_use]
     pub fn nodes(&self) -> u32 {
         self.replicas + self.failover.map_or(0, |failover| failover.witnesses)
     }
@@ -155,7 +154,6 @@ impl PrimaryReplica {
     }
 
     /// Returns the longest silence of the primary that has no consequence: its lease, or else the wait for a failover.
-    #[must_use]
     pub fn allowed_silence(&self) -> Option<Span> {
         self.lease().or(self.failover.map(|failover| failover.after))
     }

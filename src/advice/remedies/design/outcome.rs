@@ -93,7 +93,6 @@ pub struct OpenFinding {
 
 impl RepairedDesign {
     /// Returns the weaknesses that only the second seed shows.
-    #[must_use]
     pub fn contradictions(&self) -> Vec<&WeaknessId> {
         let is_known = |id: &WeaknessId| self.after.open_findings().any(|finding| finding.id == *id);
         self.second
@@ -105,7 +104,6 @@ impl RepairedDesign {
     }
 
     /// Returns that of the review, or 3 if the second seed does not confirm a pass.
-    #[must_use]
     pub fn exit_code(&self) -> u8 {
         match self.after.exit_code() {
             0 if self.second.as_ref().is_some_and(|second| second.exit_code() != 0) => 3,

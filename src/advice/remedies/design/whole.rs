@@ -24,7 +24,6 @@ const SPARE_EVENTS: u64 = 50_000_000;
 impl DesignRepair<'_> {
     /// Repairs the weaknesses that are not accepted. `search` is the review of the design, with a budget of `events`.
     /// After a cancellation, the result has the best design that has been reviewed so far.
-    #[must_use]
     pub fn of_all(&self, search: &WeaknessSearch, accepted: &[String], events: u64) -> RepairedDesign {
         let before = Arc::new(search.run(self.pool, accepted, |progress| {
             (self.watch)(RepairProgress {

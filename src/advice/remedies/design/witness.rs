@@ -41,7 +41,6 @@ impl Witness {
 }
 
 /// Puts a changed design under the load and the faults of a resolved experiment from the review of `design`.
-#[must_use]
 pub fn with_changed_design(experiment: &Value, design: &Scenario, changed: &Scenario) -> Value {
     let mut file = experiment.clone();
     let has_own_faults = file["faults"] == design.resolved["faults"];

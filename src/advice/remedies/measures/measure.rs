@@ -108,7 +108,6 @@ pub enum Reach {
 
 impl Technique {
     /// Whether it changes the callers of the service, and so also applies to a service of somebody else.
-    #[must_use]
     pub const fn is_of_callers(&self) -> bool {
         matches!(
             self,

@@ -41,7 +41,6 @@ pub struct RowHunts {
 
 impl RowHunts {
     /// Continues the search that has `found` remedies for a run, within the same budget.
-    #[must_use]
     pub fn new(
         document: &Document,
         registry: &Registry,

@@ -61,7 +61,6 @@ impl PlannedRun {
     }
 
     /// Makes the run. Returns `None` if it cannot be made or was cancelled.
-    #[must_use]
     pub fn make(&self) -> Option<RunResult> {
         let Self { scenario, seed, wanted } = self;
         let explained = || scenario.run(RunOptions { seed: *seed, keep_trace: false });

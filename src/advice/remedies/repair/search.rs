@@ -96,7 +96,6 @@ impl RepairSearch {
 
     /// Starts a search. `design` was read from `document`, its hunt failed under `seed`, and `story` is
     /// the run of the kept failure.
-    #[must_use]
     pub fn new(
         document: &Document,
         registry: &Registry,
@@ -124,7 +123,6 @@ impl RepairSearch {
     }
 
     /// Starts a search if a file seems to be a shrunk failure of a hunt, but has no `found_in`. It stands in for its own design.
-    #[must_use]
     pub fn without_design(
         document: &Document,
         registry: &Registry,

@@ -19,13 +19,11 @@ pub struct KeptFile<'a> {
 }
 
 impl<'a> KeptFile<'a> {
-    #[must_use]
     pub fn new(document: &Document, registry: &Registry, scenario: &'a Scenario, design: &'a Scenario) -> Self {
         Self { file: Original::new(document.clone(), registry, scenario), scenario, design }
     }
 
     /// Whether a pointer names a setting of a design that a repair could change.
-    #[must_use]
     pub fn is_setting_of(design: &Scenario, pointer: &str) -> bool {
         let changes = single_changes(&design.resolved, design, &BTreeSet::new());
         // No repair gives a plain client a driver, but a user may.
@@ -35,7 +33,6 @@ impl<'a> KeptFile<'a> {
     }
 
     /// Returns the edits that make changes of the design in this file, without those for which it has no place.
-    #[must_use]
     pub fn edits_for(&self, changes: &[Change]) -> Vec<Edit> {
         let mut made = Vec::new();
         for change in changes {
@@ -50,7 +47,6 @@ impl<'a> KeptFile<'a> {
     }
 
     /// Returns the edits that mute those of the faults with these ids that this file has.
-    #[must_use]
     pub fn edits_muting(&self, ids: &[String]) -> Vec<Edit> {
         let faults = self.scenario.resolved["faults"].as_array().into_iter().flatten().enumerate();
         let named = faults.filter(|(_, fault)| ids.iter().any(|id| fault["id"] == *id));

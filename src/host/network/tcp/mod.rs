@@ -52,7 +52,6 @@ impl TcpSettings {
     pub const LONGEST_BACKOFF: Span = super::backoff::LONGEST_INTERVAL;
 
     /// Returns the time after which callers avoid a replica that is paused, or else silent or cut off; `None` if they never do.
-    #[must_use]
     pub fn time_to_avoid(&self, is_paused: bool) -> Option<Span> {
         self.reconnect_backoff?;
         let by_ping = self.keepalive.map(|keepalive| keepalive.time + keepalive.timeout);
@@ -60,7 +59,6 @@ impl TcpSettings {
     }
 
     /// Returns the time from a loss to the first retransmission that is not earlier than `elapsed`.
-    #[must_use]
     pub fn retransmission_from(elapsed: Span) -> Span {
         super::backoff::first_from(elapsed, super::backoff::FIRST_INTERVAL)
     }

@@ -196,7 +196,6 @@ impl Internals<'_> {
 
 impl Simulation {
     /// Whether an attempt of a client to connect to a replica would get neither an acceptance nor a refusal.
-    #[must_use]
     pub fn is_handshake_of_client_unanswered(&self, client: NodeId, callee: NodeId) -> bool {
         self.core.is_handshake_unanswered(client, callee)
     }

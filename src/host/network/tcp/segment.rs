@@ -170,7 +170,6 @@ impl Segment {
     pub const ACKNOWLEDGEMENT_KINDS: [&str; 2] = ["tcp_ack", "tcp_probe"];
 
     /// Whether this is the kind of a segment. Its label then says all that the kind would.
-    #[must_use]
     pub fn is_kind(kind: &str) -> bool {
         Self::HANDSHAKE_KINDS.contains(&kind)
             || Self::ACKNOWLEDGEMENT_KINDS.contains(&kind)

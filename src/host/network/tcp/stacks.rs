@@ -195,7 +195,6 @@ impl Simulation {
     }
 
     /// Returns the `reconnect_after` of a replica, if its service has `tcp`.
-    #[must_use]
     pub fn reconnect_after_of(&self, server: NodeId) -> Option<Span> {
         Some(self.core.tcp_of(server)?.reconnect_after)
     }

@@ -19,7 +19,6 @@ pub const CACHE_MISSES: &str = "cache_misses";
 /// The differences between the counts of a cache and the experience of its callers. A read that fails over is added at one replica
 /// and subtracted at another, so only the sum over a service has a meaning.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct CacheCorrections {
     /// The counted hits whose answer did not reach the caller in time.
     pub void_hits: i64,
@@ -227,7 +226,6 @@ impl Simulation {
     }
 
     /// The corrections to the counts of a cache's replica in a window.
-    #[must_use]
     pub fn cache_corrections(&self, node: NodeId, window: TimeWindow<'_>) -> CacheCorrections {
         let measures = &self.core.measures;
         let periods =

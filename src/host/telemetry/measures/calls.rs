@@ -14,7 +14,6 @@ use crate::{
 
 /// The outcomes of the calls that a node has made or received.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct CallCounts {
     pub calls: u64,
     /// The time from their start until their callers learned the result.
@@ -60,7 +59,6 @@ impl std::iter::Sum for CallCounts {
 
 /// An answer that promises a notice when the request is done.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct EarlyAnswer {
     pub callee: NodeId,
     pub to: ReplyTo,
@@ -262,14 +260,12 @@ impl Simulation {
     }
 
     /// The calls that a node or client has made in a window.
-    #[must_use]
     pub fn calls_sent(&self, node: NodeId, window: TimeWindow<'_>) -> CallCounts {
         let measures = &self.core.measures;
         measures.node(node).into_iter().flat_map(|node| node.sent.within(&measures.periods, window)).copied().sum()
     }
 
     /// The calls that were made to a node in a window.
-    #[must_use]
     pub fn calls_received(&self, node: NodeId, window: TimeWindow<'_>) -> CallCounts {
         let measures = &self.core.measures;
         measures
@@ -281,7 +277,6 @@ impl Simulation {
     }
 
     /// The answers that have promised a notice, in the order of their arrival.
-    #[must_use]
     pub fn early_answers(&self) -> &[EarlyAnswer] {
         self.core.measures.calls.as_ref().map_or(&[], |calls| &calls.early_answers)
     }

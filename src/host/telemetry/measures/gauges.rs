@@ -75,25 +75,21 @@ impl Core {
 
 impl Simulation {
     /// The present value of a node's gauge, if the node has such a gauge.
-    #[must_use]
     pub fn gauge_level(&self, node: NodeId, name: &str) -> Option<u64> {
         self.core.gauge(node, name).map(TimeWeighted::value)
     }
 
     /// The integral of a node's gauge from the start of the run, in nanoseconds.
-    #[must_use]
     pub fn gauge_integral(&self, node: NodeId, name: &str) -> u128 {
         self.core.gauge(node, name).map_or(0, |gauge| gauge.integral(self.now()))
     }
 
     /// Like [`Self::gauge_integral`], up to a later instant before which nothing happens.
-    #[must_use]
     pub fn gauge_integral_until(&self, node: NodeId, name: &str, until: Time) -> u128 {
         self.core.gauge(node, name).map_or(0, |gauge| gauge.integral(until))
     }
 
     /// The highest value of a node's gauge in a window.
-    #[must_use]
     pub fn highest_in(&self, node: NodeId, name: &str, window: TimeWindow<'_>) -> u64 {
         let gauge = self.core.gauge(node, name);
         gauge

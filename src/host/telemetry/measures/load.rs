@@ -12,7 +12,6 @@ use crate::{NodeId, Simulation};
 
 /// The load of one replica in a part of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct ReplicaLoad {
     /// The replica.
     pub node: NodeId,
@@ -34,7 +33,6 @@ pub struct ReplicaLoad {
 
 impl ReplicaLoad {
     /// The share of the time in which its cores were busy, in parts per billion; `None` if its process never existed.
-    #[must_use]
     pub fn busy_share(&self) -> Option<u64> {
         let share =
             (u128::from(self.busy.as_nanos()) * 1_000_000_000).checked_div(self.core_time.as_nanos().into())?;
@@ -58,19 +56,16 @@ impl Core {
 
 impl Simulation {
     /// The time that the cores of a node have spent on events and computations so far, in nanoseconds.
-    #[must_use]
     pub fn busy_time(&self, node: NodeId) -> u128 {
         self.core.measures.node(node).map_or(0, |node| node.busy.integral(self.now()))
     }
 
     /// Like [`Self::busy_time`], up to a later instant before which nothing happens.
-    #[must_use]
     pub fn busy_time_until(&self, node: NodeId, until: Time) -> u128 {
         self.core.measures.node(node).map_or(0, |node| node.busy.integral(until))
     }
 
     /// The load of a replica in a window.
-    #[must_use]
     pub fn load_in(&self, node: NodeId, window: TimeWindow<'_>) -> ReplicaLoad {
         let (now, periods, accumulators) = (self.now(), &self.core.measures.periods, self.core.measures.node(node));
         let core_time = window.iter().fold(Span::ZERO, |sum, part| sum + self.core_time(node, part.start, part.end));

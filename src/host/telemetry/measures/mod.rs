@@ -214,13 +214,11 @@ impl Simulation {
     }
 
     /// What a node has counted in a window, by name. A name that was counted only at other times has zero.
-    #[must_use]
     pub fn counts_in(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, u64> {
         self.core.measures.counts(node, window)
     }
 
     /// The longest durations that began at a node in a window, by name.
-    #[must_use]
     pub fn longest_in(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, Span> {
         self.core.measures.longest(node, window)
     }

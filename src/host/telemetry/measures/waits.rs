@@ -11,7 +11,6 @@ use crate::{Context, Node, NodeId, Simulation};
 
 /// What has happened to a message of a queue: see [`Context::track_message`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum MessageEvent {
     /// The queue has stored it, so that it survives a crash.
     Stored,
@@ -139,7 +138,6 @@ impl Core {
 
 impl Simulation {
     /// Whether a request or an event waits for its turn at any node. The messages of queues do not count.
-    #[must_use]
     pub fn has_waiting_work(&self) -> bool {
         self.nodes().any(|node| {
             [WAITING, FOR_CORE, RUN_QUEUE, FOR_PLACE].iter().any(|gauge| self.gauge_level(node, gauge) > Some(0))
@@ -147,7 +145,6 @@ impl Simulation {
     }
 
     /// The number of messages that are not done at the service of a replica.
-    #[must_use]
     pub fn backlog(&self, replica: NodeId) -> u64 {
         let tracked = self.core.measures.messages.get(&self.core.nodes[replica.0 as usize].service);
         self.gauge_level(tracked.map_or(replica, |messages| messages.holder), MESSAGES).unwrap_or(0)
@@ -227,7 +224,6 @@ impl<N: Node> Context<'_, N> {
 
 impl crate::Simulation {
     /// Returns how long the earliest request that is waiting at the entry of a node has waited so far.
-    #[must_use]
     pub fn oldest_wait(&self, node: NodeId) -> Span {
         let since = self.core.measures.node(node).and_then(|it| it.waits.values().next());
         since.map_or(Span::ZERO, |&since| self.now().since(since))

@@ -251,7 +251,6 @@ pub struct RequestSpan {
 
 /// The request of a call and its result, as far as explanations need them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct CallSummary {
     pub key: Option<Key>,
     pub endpoint: Option<EndpointId>,

@@ -16,7 +16,6 @@ use super::writes::{Obstacle, WriteCause, WriteFate, WriteLoss};
 
 /// A setting, a guard or a group of settings that bears on a cause.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct NamedSetting {
     /// The name of the field or of the guard in a scenario file.
     pub name: String,
@@ -36,7 +35,6 @@ pub struct NamedSetting {
 
 impl NamedSetting {
     /// Returns the settings that give a service more capacity, as defences.
-    #[must_use]
     pub fn capacity_of(service: &str) -> Vec<Self> {
         let mut settings = Settings::default();
         settings.defence(Of(service), &[S::Cores, S::Replicas]);

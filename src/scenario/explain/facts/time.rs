@@ -58,7 +58,6 @@ impl FromIterator<Time> for Sightings {
 
 /// The requests that waited for a guard in front of a service.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct GuardQueue {
     /// The name of that service.
     pub callee: String,

@@ -17,7 +17,6 @@ use crate::explain::facts::writes::{CopySource, LostUpdate, Obstacle, Progress, 
 
 /// A place in the system that the main cause of a finding names.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct CauseSite {
     /// The names of nodes, or that of a whole service or client.
     pub names: Vec<String>,

@@ -90,7 +90,6 @@ pub(super) fn example(written: &Value) -> ChaosTarget<'_> {
 }
 
 /// The page `docs/reference/chaos-families.md`.
-#[must_use]
 pub fn chaos_page() -> String {
     let written = json!({ "majority_register": { "replicas": 3, "timeout": "500ms" } });
     let subject = example(&written);

@@ -380,8 +380,6 @@ fn isolation_levels() -> impl Iterator<Item = (String, Expectation)> {
             Criterion::Level(at_least) => Expectation::Isolation { at_least },
             Criterion::ReadAtomic => Expectation::Consistent(Consistency::ReadAtomic),
             Criterion::Causal => Expectation::Consistent(Consistency::Causal),
-            #[cfg(not(clippy))]
-            _ => unreachable!("clippy checks that each variant has an arm"),
         };
         (criterion.to_string().replace(' ', "_"), expectation)
     })

@@ -111,20 +111,17 @@ pub fn map<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
 }
 
 /// An object whose keys are JSON Pointers, in the order of the file.
-#[must_use]
 pub fn by_pointer<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
     Shape::new(Entrywise { shape, keys: POINTERS, known: Vec::new() })
 }
 
 /// An object whose keys are human-readable titles, in the order of the file.
-#[must_use]
 pub fn titled<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
     Shape::new(Entrywise { shape, keys: TITLES, known: Vec::new() })
 }
 
 /// An object whose keys are names of points (`[a-z][a-z0-9_.-]*`), in the order of the file. The schema lists the
 /// `known` points with their descriptions, but other names are accepted too.
-#[must_use]
 pub(crate) fn point_names<T: 'static>(
     known: impl IntoIterator<Item = (String, String)>,
     shape: Shape<T>,
@@ -317,7 +314,6 @@ impl<T> Form<T> for EitherForm<T> {
 
 /// A shape that appears once in the schema, under `$defs`, and may be recursive. `build` is called lazily, so a function may
 /// call itself inside `named`.
-#[must_use]
 pub fn named<T: 'static>(name: impl Into<String>, build: impl Fn() -> Shape<T> + Send + Sync + 'static) -> Shape<T> {
     Shape::new(Definition { name: name.into(), shape: LazyLock::new(build) })
 }

@@ -30,7 +30,6 @@ impl<T> Deref for Deferred<T> {
 
 /// One way in which a setting may be written.
 #[derive(Clone)]
-#[non_exhaustive]
 pub enum Domain {
     Boolean,
     Choice(Deferred<Vec<String>>),
@@ -52,7 +51,6 @@ pub enum Domain {
 
 /// A field that an object may have.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct FieldOutline {
     pub name: String,
     pub outline: Outline,
@@ -64,7 +62,6 @@ pub struct FieldOutline {
 
 /// The values that a shape accepts, and its declarations.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Outline {
     /// The ways of writing the setting that a remedy may change.
     pub domains: Vec<Domain>,
@@ -100,7 +97,6 @@ impl Outline {
     }
 
     /// Returns the fields that the setting may have if it is an object.
-    #[must_use]
     pub fn fields(&self) -> &[FieldOutline] {
         let fields =
             self.all_domains().find_map(|it| if let Domain::Object(fields) = it { Some(&fields[..]) } else { None });
@@ -108,7 +104,6 @@ impl Outline {
     }
 
     /// Whether the empty object is a value of the setting.
-    #[must_use]
     pub fn may_be_empty(&self) -> bool {
         self.all_domains().any(|domain| match domain {
             Domain::Object(fields) => fields.iter().all(|field| !field.is_required && !field.is_kind),
@@ -117,7 +112,6 @@ impl Outline {
     }
 
     /// Returns the name of the neighbouring setting that no longer applies if this one is present.
-    #[must_use]
     pub fn replaces(&self) -> Option<&'static str> {
         self.tunings.iter().find_map(|it| if let Tuning::Replaces(name) = *it { Some(name) } else { None })
     }

@@ -2,7 +2,6 @@
 
 /// The meaning of a setting. The values within a setting inherit its role, unless they declare their own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Role {
     /// The instant at which a fault or a scripted operation starts.
     Start,
@@ -84,7 +83,6 @@ pub enum Role {
 
 /// A part of a scenario that owns the settings within it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Part {
     Service,
     Client,

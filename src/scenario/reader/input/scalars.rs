@@ -90,7 +90,6 @@ impl Scalar<bool> for Boolean {
 }
 
 /// Any value, to be read later.
-#[must_use]
 pub fn anything() -> Shape<Value> {
     Shape::new(Anything)
 }
@@ -433,7 +432,6 @@ pub(crate) fn usually_positive_duration() -> Shape<Span> {
 }
 
 /// A duration that may be negative, in nanoseconds: `"-50ms"`.
-#[must_use]
 pub fn signed_duration() -> Shape<i64> {
     let (quantity, value) = (UnitKind::SignedDuration, units::signed_duration);
     Shape::new(ScalarForm(WithUnit { quantity, value, noun: "a duration, negative or not,", example: "-50ms" }))
@@ -450,7 +448,6 @@ pub(crate) fn hedge_delay() -> Shape<HedgeAfter> {
 }
 
 /// A clock drift in the range of [`Drift`], negative for a slow clock: `"50ppm"`, `"-3ppb"`, `"1%"`.
-#[must_use]
 pub fn drift() -> Shape<Drift> {
     let value = units::drift;
     Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Drift, value, noun: "a drift", example: "50ppm" }))

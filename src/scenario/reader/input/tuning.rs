@@ -5,7 +5,6 @@
 
 /// An exception to the rules by which candidates follow from a shape.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Tuning {
     /// The setting describes the load or the environment, so it is never changed.
     Fixed,

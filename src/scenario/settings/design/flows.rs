@@ -59,7 +59,6 @@ pub enum FlowSelector {
 }
 
 impl FlowSelector {
-    #[must_use]
     pub fn selects(&self, request: &Request, endpoint: Option<EndpointId>) -> bool {
         match self {
             Self::All => true,

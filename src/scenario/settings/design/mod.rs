@@ -39,7 +39,6 @@ pub struct DesignFacts {
 
 #[doc(hidden)]
 impl Scenario {
-    #[must_use]
     pub fn design_facts(&self) -> DesignFacts {
         let flows = flows::of(self);
         DesignFacts {
