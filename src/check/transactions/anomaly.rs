@@ -99,12 +99,6 @@ impl Anomaly {
     pub const fn weakest_ruled_out(&self) -> Level {
         Level { isolation: self.kind.weakest_ruled_out(), order: self.order }
     }
-
-    /// Whether this anomaly violates the level.
-    #[must_use]
-    pub fn rules_out(&self, level: Level) -> bool {
-        level.implies(self.weakest_ruled_out())
-    }
 }
 
 impl fmt::Display for AnomalyKind {

@@ -209,7 +209,10 @@ impl<'a> Shrinker<'a> {
     pub(super) fn workers(&self) -> BTreeMap<String, String> {
         let document = Document::without_text(&with_scripts(&self.best, []));
         let Ok(scenario) = Scenario::read(&document, self.settings.registry) else { return BTreeMap::new() };
-        scenario.services().filter_map(|(name, kind)| Some((name.to_owned(), kind.takes_from()?))).collect()
+        scenario
+            .services()
+            .filter_map(|(name, kind)| Some((name.to_owned(), kind.declaration().takes_from()?.to_owned())))
+            .collect()
     }
 
     pub(super) const fn size(&self) -> Size {

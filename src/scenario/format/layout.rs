@@ -139,7 +139,7 @@ impl Layout {
     /// Whether a node is a replica that callers can do without, because its service could scale.
     pub(crate) fn is_interchangeable(&self, node: NodeId) -> bool {
         let versions = self.service_of(node).and_then(|service| self.settings.get(&service));
-        versions.is_some_and(|versions| versions[0].scales())
+        versions.is_some_and(|versions| versions[0].declaration().scales())
     }
 
     /// Returns the replicas of a service that only rollouts start.

@@ -9,7 +9,7 @@ use crate::reader::problem::{Place, Problem, Problems};
 impl ScaleSpec {
     /// Reports scaling settings that are invalid for this service.
     pub(crate) fn check(&self, place: &Place, (name, what): (&str, &dyn Deployable), problems: &mut Problems) {
-        let says = if !what.scales() {
+        let says = if !what.declaration().scales() {
             format!(
                 "the replicas of \"{name}\" hold data, so their number cannot follow the load: only a `handler` \
                  can scale"
@@ -22,7 +22,7 @@ impl ScaleSpec {
             format!(
                 "the callers of \"{name}\" have one list of its replicas: move `callers_learn_after` from `health` to `scale`"
             )
-        } else if matches!(self.target, Target::Messages(_)) && what.takes_from().is_none() {
+        } else if matches!(self.target, Target::Messages(_)) && what.declaration().takes_from().is_none() {
             format!("\"{name}\" does not take its work from a queue, so it has no `messages`")
         } else {
             return;

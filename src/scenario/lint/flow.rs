@@ -31,7 +31,7 @@ impl<'a> Flow<'a> {
 
     /// The handlers that work on the messages of a queue.
     fn workers(&self, queue: &str) -> impl Iterator<Item = &'a str> {
-        let is_worker = |(_, (what, ..)): &(&&str, &&WrittenService)| what.takes_from().as_deref() == Some(queue);
+        let is_worker = |(_, (what, ..)): &(&&str, &&WrittenService)| what.declaration().takes_from() == Some(queue);
         self.known.iter().filter(is_worker).map(|(name, _)| *name).collect::<Vec<_>>().into_iter()
     }
 
@@ -72,15 +72,18 @@ impl<'a> Flow<'a> {
         let mut calls = Vec::new();
         for (name, (what, ..)) in &self.known {
             let follows_changes = what.declaration().follows_changes();
-            let queue = what.takes_from().filter(|queue| follows_changes || self.is(queue, Declaration::is_queue));
+            let queue = what
+                .declaration()
+                .takes_from()
+                .filter(|queue| follows_changes || self.is(queue, Declaration::is_queue));
             let mut called: Vec<_> = what.calls().into_iter().map(|call| call.service).collect();
             // Polling a queue passes no request on to it. The message flows from the queue to the worker, so the edge is
             // reversed.
-            if let Some(place) = called.iter().rposition(|called| queue.as_ref() == Some(called)) {
+            if let Some(place) = called.iter().rposition(|called| queue == Some(called.as_str())) {
                 called.remove(place);
             }
             calls.extend(called.into_iter().map(|called| ((*name).to_owned(), called)));
-            calls.extend(queue.map(|queue| (queue, (*name).to_owned())));
+            calls.extend(queue.map(|queue| (queue.to_owned(), (*name).to_owned())));
         }
         let possible = circles(calls.iter().map(|(from, to)| [from.as_str(), to.as_str()]));
         let place = |circle: &Vec<String>| {
@@ -157,21 +160,21 @@ impl<'a> Flow<'a> {
                 let help = format!("give a handler \"from\": {from}");
                 warnings.add(Problem::new(&service.place, says).help(help));
             }
-            if let Some(from) = what.takes_from()
+            if let Some(from) = what.declaration().takes_from()
                 && what.declaration().acknowledges_before_work()
-                && self.is(&from, Declaration::reports_completion)
+                && self.is(from, Declaration::reports_completion)
             {
                 let says = format!(
                     "{} acknowledges before the work, so the senders to {} are told \"done\" too early",
                     quoted(name),
-                    quoted(&from)
+                    quoted(from)
                 );
                 warnings.add(Problem::new(&service.place, says).help("acknowledge `after` the work"));
             }
-            if let Some(from) = what.takes_from().filter(|from| self.is(from, |it| !it.is_queue()))
+            if let Some(from) = what.declaration().takes_from().filter(|from| self.is(from, |it| !it.is_queue()))
                 && what.declaration().group().is_none()
             {
-                let says = format!("{} takes its work from {}, which is not a queue", quoted(name), quoted(&from));
+                let says = format!("{} takes its work from {}, which is not a queue", quoted(name), quoted(from));
                 warnings.add(Problem::new(&service.place, says).help("to call a store, use a step"));
             }
         }

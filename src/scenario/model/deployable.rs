@@ -88,22 +88,12 @@ pub trait Deployable: Send + Sync {
     fn model(&self) -> Option<&AnyModel>;
     /// The services that it calls. See [`Protocol::calls`].
     fn calls(&self) -> Vec<Dependency>;
-    /// Returns the services that a request depends on. See [`Protocol::needs`].
-    fn needs(&self, request: &Request) -> Vec<Dependency>;
     /// Returns the services that a request depends on when the replicas have just started. See [`Protocol::needs_at_first`].
     fn needs_at_first(&self, request: &Request) -> Vec<Dependency>;
     /// Returns the service that stores its objects. See [`Protocol::passes_on_to`].
     fn passes_on_to(&self) -> Option<String>;
-    /// The services that may have the answer. See [`Protocol::answers_from`].
-    fn answers_from(&self) -> Vec<String>;
     /// Returns the selected calls that the service makes for a request.
     fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls;
-    /// Returns the queue that it consumes. See [`Protocol::takes_from`].
-    fn takes_from(&self) -> Option<String>;
-    /// Whether its number of replicas may change. See [`Protocol::scales`].
-    fn scales(&self) -> bool;
-    /// Whether it deduplicates operations. See [`Protocol::applies_once`].
-    fn applies_once(&self) -> bool;
     /// Whether the idempotency key of a read can affect the service.
     fn recognises_reads(&self) -> bool;
     /// Whether a request has to reach the leader. See [`Protocol::needs_leader`].
@@ -283,10 +273,6 @@ impl<P: Protocol> Deployable for Deployment<P> {
         self.declaration.calls().to_vec()
     }
 
-    fn needs(&self, request: &Request) -> Vec<Dependency> {
-        self.protocol.needs(request)
-    }
-
     fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
         self.protocol.needs_at_first(request)
     }
@@ -295,24 +281,8 @@ impl<P: Protocol> Deployable for Deployment<P> {
         self.protocol.passes_on_to()
     }
 
-    fn answers_from(&self) -> Vec<String> {
-        self.declaration.answers_from().to_vec()
-    }
-
     fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
         self.protocol.onward(asked, selection)
-    }
-
-    fn takes_from(&self) -> Option<String> {
-        self.declaration.takes_from().map(str::to_owned)
-    }
-
-    fn scales(&self) -> bool {
-        self.declaration.scales()
-    }
-
-    fn applies_once(&self) -> bool {
-        self.declaration.applies_once()
     }
 
     fn recognises_reads(&self) -> bool {

@@ -142,7 +142,7 @@ fn of_callers(load: &LoadWindow<'_>, (service, shard): (usize, Option<u32>), dir
     let window: Vec<_> = intervals.iter().map(|interval| interval.start..interval.end).collect();
     let named = Some(shard.map_or(Named::Service(service), |shard| Named::Shard(service, shard)));
     let calls: CallCounts = load.nodes(named).into_iter().map(|node| simulation.calls_received(node, &window)).sum();
-    let (asked, answered) = match scenario.services[service].what.applies_once() {
+    let (asked, answered) = match scenario.services[service].what.declaration().applies_once() {
         true => (calls.inner_operations, calls.inner_operations_answered),
         false => (calls.inner_calls, calls.inner_calls_answered),
     };

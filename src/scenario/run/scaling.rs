@@ -119,8 +119,9 @@ impl Autoscaler {
                 (by_cores.values().sum::<u128>() * BILLION / time, each, each)
             }
             Target::Messages(each) => {
-                let (queue, each) = (scenario.services[self.service].what.takes_from()?, u128::from(each) * BILLION);
-                let source = serving_replica(&queue, simulation)?;
+                let (queue, each) =
+                    (scenario.services[self.service].what.declaration().takes_from()?, u128::from(each) * BILLION);
+                let source = serving_replica(queue, simulation)?;
                 let lag = replicas.nodes().find_map(|node| simulation.gauge_level(node, GROUP_LAG));
                 let is_in_group = scenario.services[self.service].what.declaration().group().is_some();
                 let backlog = if is_in_group { lag? } else { simulation.backlog(source) };
@@ -145,8 +146,8 @@ impl Autoscaler {
             }
         });
         // Workers whose queue was down had nothing to do, which says nothing about their load.
-        let queue = scenario.services[self.service].what.takes_from();
-        let was_starved = queue.is_some_and(|queue| !has_served(&queue, since, simulation));
+        let queue = scenario.services[self.service].what.declaration().takes_from();
+        let was_starved = queue.is_some_and(|queue| !has_served(queue, since, simulation));
         let at_most =
             if was_starved { wanted } else { needed(load + missing.sum::<u128>() * full / time).min(wanted) };
         let recommended = u32::try_from(needed(load).max(at_most)).unwrap_or(u32::MAX);

@@ -57,7 +57,9 @@ impl ServiceEvidence<'_> {
     pub(crate) fn repeated_additions(&self, store: StoreIndex) -> impl Iterator<Item = Time> {
         let store = self.scenario.service(store);
         let applied = hops::received(self.simulation, &store.name).filter(|call| {
-            matches!(call.asked.0, Request::Add { .. }) && call.answered.is_some() && !store.what.applies_once()
+            matches!(call.asked.0, Request::Add { .. })
+                && call.answered.is_some()
+                && !store.what.declaration().applies_once()
         });
 
         let mut keys = BTreeSet::new();
