@@ -466,12 +466,6 @@ impl Client {
         self.guarded.as_mut()?.take_ejections()
     }
 
-    /// Restricts the client to the first `count` of its targets.
-    pub(super) fn list(&mut self, count: usize) {
-        self.targets.limit = count;
-        self.relist();
-    }
-
     /// Updates the client's copy of the directory.
     pub(super) fn refresh(&mut self, directory: &Directory) {
         if self.targets.directory != *directory {

@@ -308,13 +308,6 @@ impl Load {
         }
     }
 
-    /// Lets a client call only the first `count` of its targets. Clients also follow [`Simulation::list`] by themselves.
-    pub fn list(&mut self, client: NodeId, count: usize) {
-        if let Some(&client) = self.by_node.get(&client) {
-            self.client(client).list(count);
-        }
-    }
-
     /// Adjusts the rates of clients when a surge has begun or ended: see [`Simulation::load_ppb`].
     pub fn follow_surges(&mut self, simulation: &mut Simulation) {
         let (now, seed) = (simulation.now(), self.seed);

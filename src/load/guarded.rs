@@ -84,7 +84,6 @@ impl GuardedCalls {
 
     /// Updates the list of targets that it may call.
     pub(super) fn follow(&mut self, targets: &ClientTargets) {
-        self.site.list(targets.limit);
         self.site.refresh(&targets.directory);
     }
 

@@ -13,17 +13,15 @@ pub(super) struct ClientTargets {
     /// The listed replicas of each shard, or of the whole service. No list is empty.
     listed: Vec<Arc<[NodeId]>>,
     pub(super) directory: Directory,
-    /// Replicas from this position on are not listed, whatever the directory says.
-    pub(super) limit: usize,
     pub(super) prefer: Option<NodeId>,
 }
 
 impl ClientTargets {
     pub(super) fn new(all: Arc<[NodeId]>, prefer: Option<NodeId>) -> Self {
-        Self { listed: vec![Arc::clone(&all)], limit: all.len(), all, directory: Directory::default(), prefer }
+        Self { listed: vec![Arc::clone(&all)], all, directory: Directory::default(), prefer }
     }
 
-    /// Applies a change of the directory or of the limit.
+    /// Applies a change of the directory.
     pub(super) fn relist(&mut self) {
         if let Some(shards) = self.directory.shards(self.all[0]) {
             // Only the witnesses of a store are not listed.
@@ -32,7 +30,7 @@ impl ClientTargets {
             self.listed = shards.replicas().map(listed).collect();
             return;
         }
-        let listed = self.all.iter().copied().take(self.limit).filter(|&replica| self.directory.is_listed(replica));
+        let listed = self.all.iter().copied().filter(|&replica| self.directory.is_listed(replica));
         let listed: Arc<[_]> = listed.collect();
         if listed != self.listed[0] {
             self.listed[0] = if listed.is_empty() { self.all[..1].into() } else { listed };

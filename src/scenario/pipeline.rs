@@ -314,6 +314,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
         all_notes = mistakes.iter().cloned().chain(notes(run, &checks)).chain(latency_note.clone()).collect();
         judged_histories = ServiceEvidence::exported(&services, checks.iter().map(|check| &check.finding));
     }
+
     let spared_by_chaos = spared_by_chaos(run.scenario).collect();
     let load = run.load_in(Phase::Always);
     let replica_loads = load.loads(&load.nodes(None));
@@ -321,15 +322,18 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
 
     let keeps_spans = !explains_work && (has_trace(&finished) || needs.requests && needs.requires_records);
     let spans = if keeps_spans { finished.spans.take() } else { spans_of_trace };
+
     let ends = finished.ending.epilogue.iter().map(|epilogue| &epilogue.ended_early);
     let has_spent_memory = ends.chain([&finished.ended_early]).any(|end| *end == Some(End::MemorySpent));
     let missing_records = Vec::from_iter(note_on_requests(&finished));
     all_notes.extend(missing_records.clone());
     let epilogue_events = finished.latest_simulation().events() - finished.simulation.events();
+
     let verdict = Check::verdict_of(&checks);
     let is_unsafe = matches!(verdict.class(), Some(Class::Safety | Class::Crash));
     let redelivery = scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
     let ample_settle = redelivery.map(|redelivery| finished.settle + scenario.duration + redelivery);
+
     let exposure = Exposure::of(&finished);
     let waiting_tasks = waiting_tasks(&finished);
     let untested_replicas = unfinished_rollouts(&finished)
@@ -355,6 +359,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
     let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
     let resolved = if needs.explanations { resolved(&finished, &names) } else { Default::default() };
     let final_state = if needs.final_state { simulation.final_state() } else { 0 };
+
     let covered = Covered::by(scenario, simulation, &finished.homes, &finished.faults);
     let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
     let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());

@@ -23,15 +23,6 @@ pub struct Frequency {
     pub per: Span,
 }
 
-impl Frequency {
-    /// The mean time between two events, rounded to nanoseconds half up.
-    #[must_use]
-    pub const fn mean_interval(self) -> Span {
-        // The quotient is at most `per`, so the cast is safe.
-        Span::from_nanos(((self.per.as_nanos() as u128 + self.events as u128 / 2) / self.events as u128) as u64)
-    }
-}
-
 /// A unit's name, and its size as a multiple of the smallest unit.
 type Unit = (&'static str, u64);
 

@@ -120,24 +120,23 @@ fn signed_durations_and_drifts_keep_their_sign() {
 
 #[test]
 fn rates_are_fractions_in_lowest_terms() {
-    let check = |text, events, per, mean| {
+    let check = |text, events, per| {
         let rate = rate(text).unwrap();
         assert_eq!((rate.events, rate.per), (events, Span::from_nanos(per)), "{text}");
-        assert_eq!(rate.mean_interval(), Span::from_nanos(mean), "{text}");
     };
-    check("200/s", 1, 5_000_000, 5_000_000);
-    check("12000/m", 1, 5_000_000, 5_000_000);
+    check("200/s", 1, 5_000_000);
+    check("12000/m", 1, 5_000_000);
     for text in ["200 rps", "200qps", "200/sec", "200 req/s", "200 per second", "12000/min", "12000 rpm"] {
-        check(text, 1, 5_000_000, 5_000_000);
+        check(text, 1, 5_000_000);
     }
-    check("24/day", 1, 3_600_000_000_000, 3_600_000_000_000);
-    check("0.5/s", 1, 2_000_000_000, 2_000_000_000);
-    check("3/s", 3, 1_000_000_000, 333_333_333);
-    check("6/s", 3, 500_000_000, 166_666_667);
-    check("7/h", 7, 3_600_000_000_000, 514_285_714_286);
-    check("1.5/ms", 3, 2_000_000, 666_667);
-    check("1000000000/s", 1, 1, 1);
-    check("0.0000000001/s", 1, 10_000_000_000_000_000_000, 10_000_000_000_000_000_000);
+    check("24/day", 1, 3_600_000_000_000);
+    check("0.5/s", 1, 2_000_000_000);
+    check("3/s", 3, 1_000_000_000);
+    check("6/s", 3, 500_000_000);
+    check("7/h", 7, 3_600_000_000_000);
+    check("1.5/ms", 3, 2_000_000);
+    check("1000000000/s", 1, 1);
+    check("0.0000000001/s", 1, 10_000_000_000_000_000_000);
     let check = |text, expected: &str| assert_eq!(error(rate(text)), expected, "{text}");
     check("200", "the unit is missing: add /ms, /s, /m, /h or rps");
     check("200 RPS", "\"RPS\" is not a unit here: did you mean rps?");
