@@ -359,7 +359,6 @@ impl Builder {
             notes: None,
             outages: Default::default(),
             directory,
-            listed: BTreeMap::new(),
             limits_callers: false,
             has_returns: false,
             has_keepalive: false,

@@ -158,8 +158,6 @@ pub(crate) struct Core {
     pub(crate) notes: Option<Vec<(Time, NodeId, String)>>,
     pub(crate) outages: crate::telemetry::world::LinkOutages,
     pub(crate) directory: Directory,
-    /// The result of [`crate::Context::listed`] for each service that has a list.
-    pub(crate) listed: BTreeMap<String, u32>,
     pub(crate) streams: Streams,
     pub(crate) shuffle_ties: bool,
     /// The points of [`crate::Context::maybe`] that are switched on.

@@ -271,12 +271,8 @@ impl View {
         self.captured_with_key(None, request, None);
     }
 
-    /// As [`Self::captured`], for a message that only this consumer group still has to process.
-    pub fn captured_for(&mut self, group: &Arc<str>, request: Request) {
-        self.captured_with_key(Some(group), request, None);
-    }
-
-    /// As [`Self::captured`] or, with a group, [`Self::captured_for`], for a request that came with this idempotency key.
+    /// As [`Self::captured`], for a request that came with this idempotency key. With a group, only that consumer group still has to
+    /// process it.
     pub fn captured_with_key(&mut self, group: Option<&Arc<str>>, request: Request, key: Option<IdempotencyKey>) {
         // The operations of a session are numbered from 1.
         let key = key.filter(|key| key.number > 0);

@@ -168,7 +168,6 @@ impl Simulation {
         core.notes.iter_mut().for_each(Vec::clear);
         core.outages = Default::default();
         core.directory.reset();
-        core.listed.clear();
         core.violations.clear();
         core.roles.clear();
         core.stamps.clear();

@@ -51,54 +51,43 @@ mod visible;
 mod weaknesses;
 mod why;
 
-pub use audience::Audience;
-pub use audience::shell_word;
-pub use audience::wrap;
-pub use brief::labelled_outcome;
-pub use brief::{opening, outcome};
-pub use caveats::Caveats;
-pub use caveats::{omissions_sentence, starvation_sentence};
+pub use audience::{Audience, shell_word, wrap};
+pub use brief::{labelled_outcome, opening, outcome, outcome_with_needed};
+pub use caveats::{Caveats, omissions_sentence, starvation_sentence};
 pub use corpus::{Replayed, corpus_document, corpus_story};
 pub use coverage::coverage_story;
-pub use edn::{history_edn, imported_edn};
+pub use dimensions::point_name;
+pub use edn::{history_edn, history_edn_of, imported_edn};
 pub use explored::{exploration_document, exploration_story};
-pub use history::history_lines;
+pub use figures::label as figure_label;
+pub use findings::explanation_of_check;
+pub use history::{history_lines, history_lines_of};
 pub use hunt::HuntReport;
 pub use json::document;
 pub use many::{PointSummary, SummarySubject};
 pub use means::figures_table;
+pub use needed::needed_sentences;
 pub use nondeterminism::causes_of_nondeterminism;
-pub use page::RecordedPage;
-pub use page::page;
-pub use page::page_document;
-pub use paired::{Pair, paired_document, paired_story};
-pub use plot::{Plot, Study};
-pub use plot::{Plotted, plots};
+pub use page::{RecordedPage, page, page_document, wrong::stale as stale_reads_of};
+pub use paired::{Pair, paired_changed, paired_document, paired_table};
+pub use plot::{Plot, Plotted, Study};
 pub use price::{add_price, price_words};
 pub use remedies::json::remedies_document;
 pub use repaired::RepairReport;
 pub use screen::{columns, left_aligned};
-pub use shrunk::{failed_story, shrunk_story};
-pub use shrunk::{other_run_note, shrunk_steps};
-pub use side_by_side::changed_beside;
-pub use side_by_side::{Onlooker, Side, side_by_side, side_by_side_document};
-pub use sweep::{sweep_document, sweep_story};
+pub use shrunk::{failed_story, other_run_note, shrunk_steps, shrunk_story};
+pub use side_by_side::{Onlooker, Side, changed_beside, side_by_side_document};
+pub use sweep::{sweep_document, sweep_text};
 pub use sweep_page::{SweepPage, sweep_page};
 pub use table::{Runs, requests, results, series};
-pub use text::details_with_needed;
-pub use text::{details, story};
+pub use text::{details, details_with_needed, story};
 pub use tolerance::{tolerance_document, tolerance_story, tolerance_table};
 pub use trace::{Selection, TraceFile, TraceForm, difference, trace_file, why};
-pub use values::digest;
-pub use values::integer;
+pub use value_names::{named_request, request_id};
+pub use values::{digest, integer};
 pub use visible::visible;
-pub use weaknesses::{RepairHistory, ReviewText, finding_file, review_document, review_page};
-pub use weaknesses::{labelled_repair_document, labelled_review_document};
-pub use why::{GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
-pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
-pub use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
-pub use {figures::label as figure_label, page::wrong::stale as stale_reads_of};
-pub use {
-    findings::explanation_of_check,
-    value_names::{named_request, request_id},
+pub use weaknesses::{
+    RepairHistory, ReviewText, finding_file, labelled_repair_document, labelled_review_document, review_document,
+    review_page,
 };
+pub use why::{GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};

@@ -31,11 +31,6 @@ pub struct Pair<'a> {
 /// How many seeds of a list are shown.
 const SEEDS_SHOWN: usize = 12;
 
-/// The comparison as text.
-pub fn paired_story(pair: Pair<'_>, paired: &Paired) -> String {
-    paired_changed(pair, &[], paired, true)
-}
-
 /// The comparison as text; `changes_b` (`/pointer=JSON`) are those of the second scenario only.
 pub fn paired_changed(pair: Pair<'_>, changes_b: &[String], paired: &Paired, has_verdicts: bool) -> String {
     let mut text = String::new();

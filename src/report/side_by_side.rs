@@ -44,11 +44,6 @@ pub struct Onlooker<'a> {
 /// The widest cell of the table.
 const WIDEST: usize = 60;
 
-/// Both stories, a table of the figures that differ, and the verdicts.
-pub fn side_by_side(sides: [Side<'_>; 2], onlooker: &Onlooker<'_>) -> String {
-    changed_beside(sides, [&[], &[]], true, onlooker)
-}
-
 /// Returns ` with a, b` for a scenario's changes, or nothing if there are none.
 pub fn with(changes: &[String]) -> String {
     if changes.is_empty() { String::new() } else { format!(" with {}", changes.join(", ")) }
@@ -62,8 +57,8 @@ pub(super) fn changes_in_effect(common: &[String], own: &[String]) -> Vec<String
     kept.chain(own).cloned().collect()
 }
 
-/// Like [`side_by_side`], with the changes (`/pointer=JSON`) of both scenarios and those of the second only. Without `details` only the
-/// main figures are in the table.
+/// Returns both stories, a table of the figures that differ, and the verdicts. It names the changes (`/pointer=JSON`) of both scenarios
+/// and those of the second only. Without `details` only the main figures are in the table.
 pub fn changed_beside(
     sides: [Side<'_>; 2],
     [changes, changes_b]: [&[String]; 2],

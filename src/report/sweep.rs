@@ -16,13 +16,8 @@ use super::many::{PointSummary, SummarySubject, estimate, group, name, percent, 
 use super::means;
 use super::values::{integer, nanos_or_never};
 
-/// A sweep as text.
-pub fn sweep_story(subject: SummarySubject<'_>, points: &[PointSummary]) -> String {
-    sweep_text(subject, points, false, &[])
-}
-
-/// As [`sweep_story`]. For a scenario that only measures, it omits the verdicts of points whose runs all completed. It
-/// always lists the `plotted` figures, because a study is about them.
+/// A sweep as text. For a scenario that only measures, it omits the verdicts of points whose runs all completed. It always lists
+/// the `plotted` figures, because a study is about them.
 pub fn sweep_text(
     subject: SummarySubject<'_>,
     points: &[PointSummary],

@@ -129,6 +129,7 @@ impl Balancer {
     }
 
     /// Lists only the first `count` replicas, and at least one.
+    #[cfg(test)]
     pub(crate) fn list(&mut self, count: usize) {
         if std::mem::replace(&mut self.limit, count) != count {
             self.relist();

@@ -102,11 +102,6 @@ impl CallSite {
         }
     }
 
-    /// Limits calls to the first `count` replicas, for a service whose number of replicas changes.
-    pub fn list(&mut self, count: usize) {
-        self.balancer.iter_mut().for_each(|balancer| balancer.list(count));
-    }
-
     /// Takes over what callers know now: which replicas are listed, the shards, and which requests need the leader. Pass
     /// [`Context::directory`](partita_host::Context::directory) before each [`Self::begin`], [`Self::answered`] and [`Self::woken`].
     #[inline]

@@ -193,17 +193,15 @@ impl Simulation {
 
     /// Lists only these replicas of a service.
     pub fn list_replicas(&mut self, service: &str, listed: &NodeSet) {
-        let (replicas, mut prefix) = (self.replicas(service), 0);
+        let replicas = self.replicas(service);
         let unlisted = &mut Arc::make_mut(&mut self.core.directory.0).unlisted;
-        for (count, replica) in (1..).zip(replicas) {
+        for replica in replicas {
             if listed.contains(replica) {
                 unlisted.remove(replica);
-                prefix = count;
             } else {
                 unlisted.insert(replica);
             }
         }
-        self.core.listed.insert(service.to_owned(), prefix);
     }
 
     /// As [`Self::list_replicas`], except that calls fail if the list is empty.
@@ -231,12 +229,5 @@ impl<N: Node> Context<'_, N> {
     #[must_use]
     pub const fn directory(&self) -> &Directory {
         &self.core.directory
-    }
-
-    /// Returns the length of the shortest prefix of a service's replicas that contains all listed ones; `None` if it has no list.
-    /// To find out whether one replica is listed, use [`Self::directory`].
-    #[must_use]
-    pub fn listed(&self, service: &str) -> Option<usize> {
-        self.core.listed.get(service).map(|&count| count as usize)
     }
 }

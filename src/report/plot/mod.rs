@@ -35,12 +35,6 @@ pub struct Plotted<'a> {
     pub moments: &'a [Vec<Moment>],
 }
 
-/// Returns the file name and the content of each plot that the sweep's data allows.
-pub fn plots(plotted: Plotted<'_>) -> Vec<(String, String)> {
-    let plots = Study { plotted, confidence: None, duration: None, faults: &[] }.standard_plots();
-    plots.iter().map(|plot| (format!("{}.svg", plot.name), plot.svg())).collect()
-}
-
 pub struct Plot {
     /// The name of its files, without their endings.
     pub name: String,
