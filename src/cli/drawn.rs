@@ -8,7 +8,7 @@ use serde_json::Value;
 use partita_check::counted;
 use partita_explore::{Measure, Row, figure_columns, over_time, pooled};
 use partita_kernel::Span;
-use partita_report::{Plot, Plotted, PointSummary, Study, SummarySubject, SweepPage, sweep_page};
+use partita_report::{Plot, PointSummary, Study, SummarySubject, SweepPage, sweep_page};
 use partita_scenario::{closest, duration};
 
 use super::journal::JournalHeader;
@@ -40,10 +40,17 @@ pub(super) fn drawn(
     let faults = faults(scenario, may_differ);
 
     let title = scenario["title"].as_str().unwrap_or(&header.scenario);
-    let plotted = Plotted { scenario: title, points, latencies: &latencies, moments: &moments };
     let is_length_fixed = moments.iter().all(|it| it.len() == moments[0].len());
     let duration = scenario["duration"].as_str().filter(|_| is_length_fixed).and_then(|text| duration(text).ok());
-    let study = Study { plotted, duration, confidence: Some(confidence), faults: &faults };
+    let study = Study {
+        scenario: title,
+        points,
+        latencies: &latencies,
+        moments: &moments,
+        duration,
+        confidence: Some(confidence),
+        faults: &faults,
+    };
     let mut plots = study.standard_plots();
     plots.retain(|plot| !(header.only_measures && plot.name.starts_with("holding")));
     for column in &header.plotted {

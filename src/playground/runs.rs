@@ -186,16 +186,14 @@ pub(super) fn shrink(
     // An inconclusive run has no failure whose cause could be found.
     let judge = |run: &Run| (run.verdict.class().is_some()).then(|| Failure::of_run(run)).flatten();
     let shrinking = Shrinking { judge: &judge, watch: &watch, ..Shrinking::new(registry, budget) };
-    match shrinking.shrink_with_parts(&scenario, seed) {
-        Ok((shrunk, irrelevant)) => {
-            Ok(shrunk_reply(&shrunk, &Origin::of_shrunk(&document, &scenario, seed), &irrelevant))
-        }
+    match shrinking.shrink(&scenario, seed) {
+        Ok(shrunk) => Ok(shrunk_reply(&shrunk, &Origin::of_shrunk(&document, &scenario, seed))),
         Err(ShrinkError::Run(error)) => Err(unrunnable(&document, &error)),
         Err(error) => Ok(json!({ "refused": error.to_string() })),
     }
 }
 
-fn shrunk_reply(shrunk: &Shrunk, origin: &Origin, irrelevant: &[IrrelevantPart]) -> Value {
+fn shrunk_reply(shrunk: &Shrunk, origin: &Origin) -> Value {
     let Size { faults, messages, operations, clients, replicas } = shrunk.after;
     let part = |part: &IrrelevantPart| match part {
         IrrelevantPart::Field(name) => json!({ "field": name }),
@@ -208,7 +206,7 @@ fn shrunk_reply(shrunk: &Shrunk, origin: &Origin, irrelevant: &[IrrelevantPart])
         "seed": shrunk.run.seed.to_string(),
         "failure": failure(&shrunk.failure),
         "size": { "faults": faults, "messages": messages, "operations": operations, "clients": clients, "replicas": replicas },
-        "irrelevant": irrelevant.iter().map(part).collect::<Vec<_>>(),
+        "irrelevant": shrunk.irrelevant.iter().map(part).collect::<Vec<_>>(),
         "runs": shrunk.runs,
         "exhausted": shrunk.is_exhausted,
         "steps": shrunk_steps(&shrunk.run),

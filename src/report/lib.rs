@@ -70,7 +70,7 @@ pub use needed::needed_sentences;
 pub use nondeterminism::causes_of_nondeterminism;
 pub use page::{RecordedPage, page, page_document, wrong::stale as stale_reads_of};
 pub use paired::{Pair, paired_changed, paired_document, paired_table};
-pub use plot::{Plot, Plotted, Study};
+pub use plot::{Plot, Study};
 pub use price::{add_price, price_words};
 pub use remedies::json::remedies_document;
 pub use repaired::RepairReport;

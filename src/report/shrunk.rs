@@ -38,7 +38,8 @@ pub fn shrunk_story(shrunk: &Shrunk) -> String {
     let _ = writeln!(text, "before     {}", shrunk.before);
     let _ = writeln!(text, "after      {}", shrunk.after);
     if !shrunk.irrelevant.is_empty() {
-        let _ = writeln!(text, "irrelevant {}", shrunk.irrelevant.join("; "));
+        let parts: Vec<_> = shrunk.irrelevant.iter().map(ToString::to_string).collect();
+        let _ = writeln!(text, "irrelevant {}", parts.join("; "));
     }
     text.push('\n');
     text += &shrunk_steps(&shrunk.run);

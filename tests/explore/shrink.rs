@@ -59,7 +59,7 @@ fn a_planted_failure_is_found_among_decoys() {
     // The store reports the loss, so one write shows it without a read.
     assert_eq!(found.after.operations, 1, "{}", found.scenario);
     assert_eq!(found.after.clients, 1);
-    assert!(found.irrelevant.iter().any(|what| what == "5 of 6 faults"), "{:?}", found.irrelevant);
+    assert!(found.irrelevant.iter().any(|what| what.to_string() == "5 of 6 faults"), "{:?}", found.irrelevant);
 }
 
 #[test]
@@ -95,7 +95,11 @@ fn messages_that_matter_are_named() {
     assert!(found.before.operations >= 20 && found.after.operations <= 4, "{:#}", found.scenario);
     assert!((1..=8).contains(&found.after.messages), "{:#}", found.scenario);
     assert!(found.scenario["network"]["latency"].is_string(), "{:#}", found.scenario["network"]);
-    assert!(found.irrelevant.iter().any(|what| what == "the distribution of latency"), "{:?}", found.irrelevant);
+    assert!(
+        found.irrelevant.iter().any(|what| what.to_string() == "the distribution of latency"),
+        "{:?}",
+        found.irrelevant
+    );
 }
 
 /// A register that goes back in time under a long load needs three operations: a write, a read that finds it, a read that does not.

@@ -1,7 +1,6 @@
 //! The irrelevant parts of a scenario: those that the original has and the shrunk one lacks.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use serde_json::Value;
 
@@ -13,28 +12,7 @@ use partita_scenario::{duration as parse_duration, escaped};
 
 use super::edit::{Scripted, members, names_at, scripts, size};
 use super::roles::{Lowerable, limits, service_sections};
-use super::task::Size;
-
-/// A part of a scenario that shrinking has removed. `Display` prints it as [`Shrunk::irrelevant`](super::Shrunk::irrelevant) has it.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum IrrelevantPart {
-    /// A field at the top of the scenario, such as `ties`.
-    Field(&'static str),
-    /// A field of `network`, such as `loss`.
-    NetworkField(String),
-    /// Any other part, in a few words.
-    Other(String),
-}
-
-impl fmt::Display for IrrelevantPart {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Field(name) => write!(f, "\"{name}\""),
-            Self::NetworkField(name) => write!(f, "{name} of links"),
-            Self::Other(words) => f.write_str(words),
-        }
-    }
-}
+use super::task::{IrrelevantPart, Size};
 
 /// Returns the removed parts. `resolved` is the smaller scenario with its defaults.
 pub(super) fn irrelevant(

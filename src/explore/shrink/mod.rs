@@ -38,11 +38,10 @@ use partita_scenario::{Registry, Run, RunOptions, Scenario, scripted};
 
 use super::quiet::quietly;
 use super::row::Failure;
-pub use irrelevant::IrrelevantPart;
 use pins::Pin;
 use preserved::Preserved;
 use search::Shrinker;
-pub use task::{ShrinkError, Shrinking, Shrunk, Size};
+pub use task::{IrrelevantPart, ShrinkError, Shrinking, Shrunk, Size};
 
 /// Shrinks the run of a scenario under a seed within a budget of runs.
 ///
@@ -66,21 +65,12 @@ impl Shrinking<'_> {
     /// # Errors
     /// If the run does not fail, or its resolved form does not fail in the same way.
     pub fn shrink(&self, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
-        self.shrink_with_parts(scenario, seed).map(|(shrunk, _)| shrunk)
+        quietly(|| self.search(scenario, self.original(scenario, seed)?, Vec::new()))
     }
 
     /// Returns the number of runs that commands and property tests allow by default. A run of real processes takes seconds.
     pub fn usual_budget(scenario: &Scenario) -> u64 {
         if scenario.has_processes() { 40 } else { 2_000 }
-    }
-
-    /// As [`Self::shrink`], and also returns the irrelevant parts as values.
-    pub fn shrink_with_parts(
-        &self,
-        scenario: &Scenario,
-        seed: u64,
-    ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
-        quietly(|| self.search(scenario, self.original(scenario, seed)?, Vec::new()))
     }
 
     /// As [`Self::shrink`], and keeps the values at these JSON Pointers. The inner error is a pointer that cannot be kept, with
@@ -97,7 +87,7 @@ impl Shrinking<'_> {
                 Pin::new(pointer, &scenario.resolved, &original.scripted).map_err(|says| format!("{pointer}: {says}"))
             };
             match pointers.iter().map(pin).collect() {
-                Ok(pins) => self.search(scenario, original, pins).map(|(shrunk, _)| Ok(shrunk)),
+                Ok(pins) => self.search(scenario, original, pins).map(Ok),
                 Err(says) => Ok(Err(says)),
             }
         })
@@ -119,7 +109,7 @@ impl Shrinking<'_> {
         scenario: &Scenario,
         Original { scripted: original, failure, run }: Original,
         pins: Vec<Pin>,
-    ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
+    ) -> Result<Shrunk, ShrinkError> {
         // A pin may name a fault or an operation, which another run does not have.
         let generators = scenario.drawn(run.seed).ok().filter(|_| pins.is_empty());
         let settle_to_keep = run.for_keeping(&Value::Null)["settle"].take();
@@ -136,17 +126,17 @@ impl Shrinking<'_> {
         let is_exhausted = flow.is_break();
         shrinker.lengthen_settle(settle_to_keep);
         shrinker.replay()?;
-        let parts = irrelevant::irrelevant(&shrinker.index_of(&original), &shrinker.index(), &shrinker.run.resolved);
-        let shrunk = Shrunk {
+        let irrelevant =
+            irrelevant::irrelevant(&shrinker.index_of(&original), &shrinker.index(), &shrinker.run.resolved);
+        Ok(Shrunk {
             failure: (self.judge)(&shrinker.run).unwrap_or_else(|| shrinker.target().clone()),
             after: shrinker.size(),
-            irrelevant: parts.iter().map(ToString::to_string).collect(),
+            irrelevant,
             before,
             runs: shrinker.runs,
             is_exhausted,
             scenario: shrinker.best,
             run: shrinker.run,
-        };
-        Ok((shrunk, parts))
+        })
     }
 }

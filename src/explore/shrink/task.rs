@@ -84,7 +84,7 @@ pub struct Shrunk {
     /// Whether the budget ran out before shrinking was finished.
     pub is_exhausted: bool,
     /// The parts that proved irrelevant, in a few words each.
-    pub irrelevant: Vec<String>,
+    pub irrelevant: Vec<IrrelevantPart>,
 }
 
 /// Why a run cannot be shrunk.
@@ -116,3 +116,24 @@ impl fmt::Display for ShrinkError {
 }
 
 impl std::error::Error for ShrinkError {}
+
+/// A part of a scenario that shrinking has removed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum IrrelevantPart {
+    /// A field at the top of the scenario, such as `ties`.
+    Field(&'static str),
+    /// A field of `network`, such as `loss`.
+    NetworkField(String),
+    /// Any other part, in a few words.
+    Other(String),
+}
+
+impl fmt::Display for IrrelevantPart {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Field(name) => write!(f, "\"{name}\""),
+            Self::NetworkField(name) => write!(f, "{name} of links"),
+            Self::Other(words) => f.write_str(words),
+        }
+    }
+}

@@ -15,25 +15,9 @@ mod sweep;
 mod value_labels;
 mod vega_lite;
 
-use partita_explore::{Latencies, Moment};
-
-use super::many::PointSummary;
 use chart::Chart;
 use heat::HeatMap;
 pub use sweep::Study;
-
-/// The results of a sweep, as the plots need them.
-#[derive(Clone, Copy)]
-pub struct Plotted<'a> {
-    /// The name of the scenario, which is the title of each plot.
-    pub scenario: &'a str,
-    /// The points of the grid, with their settings and summaries.
-    pub points: &'a [PointSummary],
-    /// The latencies of each point.
-    pub latencies: &'a [Latencies],
-    /// The time series of each point, if the sweep kept them.
-    pub moments: &'a [Vec<Moment>],
-}
 
 pub struct Plot {
     /// The name of its files, without their endings.

@@ -13,7 +13,7 @@ const NAMED_FAULTS: usize = 4;
 impl Study<'_> {
     /// Returns no plots unless the sweep kept time series.
     pub(super) fn plots_over_time(&self) -> Vec<Plot> {
-        if self.plotted.moments.iter().all(Vec::is_empty) {
+        if self.moments.iter().all(Vec::is_empty) {
             return Vec::new();
         }
 
@@ -43,7 +43,7 @@ impl Study<'_> {
 
     /// Returns a curve for each point of the grid. The value of a bucket stands at its middle.
     fn curves_over_time(&self, point: &dyn Fn(f64, &Moment) -> Point) -> Vec<LabelledPoints> {
-        self.labelled(self.plotted.moments.iter().map(|moments| {
+        self.labelled(self.moments.iter().map(|moments| {
             let width = moments.get(1).map(|second| second.start_ns);
             let middles = moments.iter().map(|&Moment { start_ns: start, .. }| {
                 let end_of_load = self.duration.map(Span::as_nanos).filter(|&end| end > start);
@@ -61,9 +61,9 @@ impl Study<'_> {
             .chain([0.0, self.duration.unwrap_or_default().as_nanos() as f64])
             .collect();
         let x = Axis::new("time", &Domain::Amounts(Unit::Time), &times, false);
-        let mut chart = Chart::new(self.plotted.scenario, x, y, curves).explained(self.confidence);
+        let mut chart = Chart::new(self.scenario, x, y, curves).explained(self.confidence);
 
-        let measured = self.plotted.moments.iter().filter_map(|moments| moments.iter().find(|it| !it.is_warm_up));
+        let measured = self.moments.iter().filter_map(|moments| moments.iter().find(|it| !it.is_warm_up));
         if let Some(start @ 1..) = measured.map(|moment| moment.start_ns).max() {
             chart.notes.push(format!("The warm-up has ended by {}.", Span::from_nanos(start)));
         }

@@ -1,7 +1,7 @@
 //! The plots of a sweep over its varied values, and its distributions.
 
 use partita_check::counted;
-use partita_explore::{Estimate, FigureMean, Summary, Unit};
+use partita_explore::{Estimate, FigureMean, Latencies, Moment, Summary, Unit};
 use partita_kernel::{Arrange, Span};
 
 use super::super::many::PointSummary;
@@ -10,7 +10,7 @@ use super::axis::{Axis, Domain, calls_for_logarithm};
 use super::chart::{Chart, LabelledPoints, Point};
 use super::grid::{Dimension, numbered};
 use super::heat::HeatMap;
-use super::{Content, Plot, Plotted};
+use super::{Content, Plot};
 
 /// How the estimates of a plot treat inconclusive runs.
 #[derive(Clone, Copy)]
@@ -19,9 +19,16 @@ enum InconclusiveRuns {
     Included,
 }
 
-/// The results of a sweep, with the facts for which [`Plotted`] has no field.
+/// The results of a sweep, as the plots need them.
 pub struct Study<'a> {
-    pub plotted: Plotted<'a>,
+    /// The name of the scenario, which is the title of each plot.
+    pub scenario: &'a str,
+    /// The points of the grid, with their settings and summaries.
+    pub points: &'a [PointSummary],
+    /// The latencies of each point.
+    pub latencies: &'a [Latencies],
+    /// The time series of each point, if the sweep kept them.
+    pub moments: &'a [Vec<Moment>],
     pub confidence: Option<f64>,
     /// The length of the load, if all points have the same.
     pub duration: Option<Span>,
@@ -72,7 +79,7 @@ impl Study<'_> {
 
         let [p50, p90, p99] = ["latency_p50_ns", "latency_p90_ns", "latency_p99_ns"].map(estimate_of);
         let quantiles: [Series<'_>; 3] = [("p50", &p50), ("p90", &p90), ("p99", &p99)];
-        plots.extend(match Dimension::all(self.plotted.points).len() {
+        plots.extend(match Dimension::all(self.points).len() {
             1 => self.over_value("latency", ("latency", Unit::Time), &quantiles, InconclusiveRuns::Included),
             _ => self.over_value("latency", ("p99 latency", Unit::Time), &quantiles[2..], InconclusiveRuns::Included),
         });
@@ -108,14 +115,13 @@ impl Study<'_> {
     }
 
     fn unit_of(&self, column: &str) -> Option<Unit> {
-        self.plotted.points.iter().find_map(|point| Some(figure(&point.summary, column)?.unit))
+        self.points.iter().find_map(|point| Some(figure(&point.summary, column)?.unit))
     }
 
     /// Labels one curve for each point of the grid.
     pub(super) fn labelled(&self, curves: impl IntoIterator<Item = Vec<Point>>) -> Vec<LabelledPoints> {
-        let dimensions = Dimension::all(self.plotted.points);
-        let labels =
-            (0..self.plotted.points.len()).map(|point| dimensions.iter().map(|it| it.label(point)).collect());
+        let dimensions = Dimension::all(self.points);
+        let labels = (0..self.points.len()).map(|point| dimensions.iter().map(|it| it.label(point)).collect());
         labels.zip(curves).collect()
     }
 
@@ -129,7 +135,7 @@ impl Study<'_> {
 
         let left_out =
             |point: &PointSummary| Some(runs_left_out(figure(&point.summary, column)?, &point.summary.figures));
-        let most = self.plotted.points.iter().filter_map(left_out).max().unwrap_or(0);
+        let most = self.points.iter().filter_map(left_out).max().unwrap_or(0);
         if let (Content::Chart(chart), 1..) = (&mut plot.content, most) {
             chart.notes.push(format!("A point leaves out up to {} without a value.", counted(most, "run")));
         }
@@ -144,7 +150,7 @@ impl Study<'_> {
         series: &[Series<'_>],
         treatment: InconclusiveRuns,
     ) -> Option<Plot> {
-        let Plotted { scenario, points, .. } = self.plotted;
+        let Self { scenario, points, .. } = *self;
         let mut others = Dimension::all(points);
         let along = (0..others.len()).max_by_key(|&it| {
             (others[it].values.len() > 1, others[it].is_numeric().then_some(others[it].values.len()))
@@ -187,7 +193,7 @@ impl Study<'_> {
     }
 
     fn latency_distribution(&self) -> Chart {
-        let curves = self.plotted.latencies.iter().map(|latencies| visible_steps(&latencies.distribution()));
+        let curves = self.latencies.iter().map(|latencies| visible_steps(&latencies.distribution()));
         self.distribution(("latency", Unit::Time), "operations", curves.collect())
     }
 
@@ -205,7 +211,7 @@ impl Study<'_> {
         let x = Axis::new(name, &Domain::Amounts(unit), &values, calls_for_logarithm(&deciles));
         let ends_early = curves.iter().any(|curve| curve.last().is_some_and(|point| point.y < 0.9999));
 
-        let mut chart = Chart::new(self.plotted.scenario, x, ("", Unit::Share), self.labelled(curves));
+        let mut chart = Chart::new(self.scenario, x, ("", Unit::Share), self.labelled(curves));
         chart.y = Axis::new(&format!("{counted}, cumulative"), &Domain::Amounts(Unit::Share), &[0.0, 1.0], false);
         chart.notes.extend(
             ends_early
@@ -216,17 +222,17 @@ impl Study<'_> {
 
     /// Returns `None` unless the grid has two dimensions.
     fn heat_map(&self, name: &str, (quantity, estimate): Series<'_>) -> Option<Plot> {
-        let [columns, rows] = &Dimension::all(self.plotted.points)[..] else { return None };
+        let [columns, rows] = &Dimension::all(self.points)[..] else { return None };
         // Rows have more room for their labels, and may be many.
         let [columns, rows] =
             if columns.values.len() > rows.values.len() { [rows, columns] } else { [columns, rows] };
 
         let mut cells = vec![vec![None; columns.values.len()]; rows.values.len()];
-        for (place, point) in self.plotted.points.iter().enumerate() {
+        for (place, point) in self.points.iter().enumerate() {
             cells[rows.places[place]][columns.places[place]] = estimate(&point.summary).map(|it| it.value);
         }
 
-        let title = self.plotted.scenario.to_owned();
+        let title = self.scenario.to_owned();
         let map = HeatMap {
             title,
             quantity: format!("{quantity} (%)"),
