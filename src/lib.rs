@@ -1,7 +1,8 @@
 //! Partita, a deterministic simulator of distributed systems.
 //!
 //! A scenario says which services run, who calls them, what breaks and what should hold. One seed decides everything else, so the
-//! same scenario and seed give the same run on every machine.
+//! same scenario and seed give the same run on every machine. The manual, in the repository's folder `docs`,
+//! describes the fields of a scenario in `reference/scenario-reference.md`.
 //!
 //! The program `partita` runs scenario files without any Rust. This library is for those who want to
 //! [measure from a program](#researchers-measure-many-seeds), [test their own code](#engineers-find-a-failing-seed) or
@@ -10,7 +11,7 @@
 //! # Researchers: measure many seeds
 //!
 //! A [`Scenario`](scenario::Scenario) is a checked file. Each [`Run`](scenario::Run) of it has a verdict, figures and the
-//! [`History`](load::History) of all operations.
+//! [`History`](load::History) of all operations. For parallel runs, confidence intervals and CSV files, use `partita sweep`.
 //!
 //! ```
 //! use partita::scenario::{Registry, RunOptions, Scenario};
@@ -27,8 +28,8 @@
 //! let mut latencies = Vec::new();
 //! for seed in 0..5 {
 //!     let run = scenario.run(RunOptions { seed, keep_trace: false })?;
-//!     let operations = &run.recording.history.operations;
-//!     latencies.extend(operations.iter().map(|operation| operation.completed.since(operation.intended).as_nanos()));
+//!     let answered = run.history().operations.iter().filter(|operation| operation.outcome.is_answered());
+//!     latencies.extend(answered.map(|operation| operation.completed.since(operation.intended).as_nanos()));
 //! }
 //!
 //! // Queueing theory predicts 15 ms for an M/D/1 queue at this load.
@@ -43,8 +44,8 @@
 //! [`Context`](host::Context). A [`Protocol`](store::Protocol) builds the replicas, and the [`Registry`](scenario::Registry) gives it
 //! a name. The [`prelude`] imports all of these, and has a complete small store.
 //!
-//! Under `cargo test`, a [`Property`](property::Property) searches the seeds, shrinks a failure and keeps it as a regression. The same
-//! steps are also functions:
+//! Under `cargo test`, a [`Property`](property::Property) with your registry searches the seeds, shrinks a failure and keeps it as a
+//! regression. For the built-in kinds, [`hunt_file`] does that in one line. The same steps are also functions:
 //!
 //! ```
 //! use partita::check::Verdict;
@@ -65,7 +66,8 @@
 //! let verdict_of = |seed| scenario.run(RunOptions { seed, keep_trace: false }).map(|run| run.verdict);
 //! let seed = (0..100).find(|&seed| matches!(verdict_of(seed), Ok(Verdict::Refuted(_)))).expect("a seed loses a write");
 //!
-//! let shrunk = shrink(&scenario, seed, &registry, 500)?;
+//! let most_runs = 500;
+//! let shrunk = shrink(&scenario, seed, &registry, most_runs)?;
 //! assert_eq!((shrunk.after.faults, shrunk.after.operations), (1, 1));
 //! println!("{}", shrunk_story(&shrunk));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -74,12 +76,14 @@
 //! A binary that hands its registry to
 #![cfg_attr(feature = "cli", doc = "[`cli::main`]")]
 #![cfg_attr(not(feature = "cli"), doc = "`cli::main` (feature `cli`)")]
-//! has the whole command line for its own kinds. The packages `partita-tokio` and `partita-std` run async code and whole programs.
+//! has the whole command line for its own kinds. The packages `partita-tokio` and `partita-std` run async code and whole programs,
+//! and the module `process` runs unmodified servers.
 //!
 //! # Teachers: compare two designs
 //!
-//! A lesson is one load and one fault under two designs. A [`Document`](scenario::Document) is the text of a file with its changes,
-//! and each [`Check`](check::Check) of a run has a [`Verdict`](check::Verdict) and its explanation.
+//! A lesson is one load and one fault under two designs. [`Document::set`](scenario::Document::set) changes a value of a file, by its
+//! JSON Pointer. Each [`Check`](check::Check) of a run has an explanation and a [`Verdict`](check::Verdict): it holds, is refuted, or is
+//! inconclusive if the run has not tested it. `partita learn` presents such lessons as a course.
 //!
 //! ```
 //! use partita::check::Verdict;
@@ -97,18 +101,25 @@
 //! }"#;
 //! let lesson = Document::parse("cap.json", file)?;
 //!
-//! let mut failed = Vec::new();
-//! for replicas_per_read in ["1", "2"] {
+//! // A read from one replica stays available, and a read from a majority stays fresh.
+//! for (replicas_per_read, price) in [("1", "stale_reads"), ("2", "availability:right")] {
 //!     let design = lesson.set("/services/store/quorum/r", replicas_per_read)?;
 //!     let run = Scenario::read(&design, &Registry::standard())?.run(RunOptions { seed: 1, keep_trace: false })?;
-//!     let refuted = run.checks.into_iter().filter(|check| matches!(check.verdict, Verdict::Refuted(_)));
-//!     failed.extend(refuted.map(|check| check.name));
-//! }
 //!
-//! // Reads from one replica stay available, and reads from a majority stay fresh.
-//! assert_eq!(failed, ["stale_reads", "availability:right"]);
+//!     let failed: Vec<_> = run.checks.iter().filter(|check| check.verdict != Verdict::Holds).collect();
+//!     assert!(failed.len() == 1 && failed[0].name == price);
+//!     println!("{}", failed[0].explanation);
+//! }
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! # Features
+//!
+//! | feature | adds |
+//! |---|---|
+//! | `cli`, on by default | the command line, and `processes`. Turn it off if you need only the library |
+//! | `processes` | unmodified Linux programs as services |
+//! | `proptest` | random scenarios for property tests |
 //!
 //! # Stability
 //!
@@ -197,7 +208,7 @@ pub mod scenario {
 
 /// Searches that make many runs: shrinking a failure, and checking that a node is deterministic.
 pub mod explore {
-    pub use partita_explore::{Failure, ShrinkError, Shrunk, check_determinism, quietly, shrink};
+    pub use partita_explore::{Failure, ShrinkError, Shrunk, Size, check_determinism, quietly, shrink};
 }
 
 /// Results as text.

@@ -239,8 +239,8 @@ impl Finding {
         self
     }
 
-    /// Applies the omissions to the verdict: a check with a [doubt](Omission::is_doubt) does not hold. Every finding of a run passes
-    /// through here.
+    /// Applies the omissions to the verdict: a check with a [doubt](Omission::is_doubt) does not hold. The finding of each expectation
+    /// passes through here.
     pub fn weigh_doubts(&mut self) {
         if self.is_refuted() {
             self.not_judged.iter_mut().for_each(|it| it.could_change_verdict &= it.reason.may_acquit());

@@ -1,4 +1,4 @@
-//! Layer 10: the command line. One file per command; `main` is what a binary calls.
+//! The command line. A binary calls [`main`] with its kinds of service.
 //!
 //! stdout carries results only, stderr everything else. Exit codes: 0 holds, 1 refuted, 2 usage (bad command line,
 //! bad scenario file, a result that could not be written), 3 inconclusive, 4 nondeterministic. A closed pipe changes none of them.

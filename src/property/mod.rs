@@ -1,4 +1,4 @@
-//! Layer 9: property tests: scenarios as plain functions under `cargo test` and nextest.
+//! Property tests: scenarios as plain functions under `cargo test` and nextest.
 //!
 //! ```no_run
 //! #[test]

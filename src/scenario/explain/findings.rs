@@ -75,7 +75,10 @@ impl Check {
     pub fn verdict_of(checks: &[Self]) -> Verdict {
         checks.iter().map(|check| check.verdict).reduce(Verdict::and).unwrap_or(Verdict::Inconclusive)
     }
+}
 
+#[doc(hidden)]
+impl Check {
     /// Returns the one or two sentences that name the weakness of the design, or an empty text. The account begins with them, or
     /// else the explanation.
     #[must_use]

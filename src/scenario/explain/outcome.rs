@@ -23,6 +23,9 @@ use crate::observe::gauges::Gauge;
 use crate::observe::guard_uses::GuardUse;
 
 /// A finished run.
+///
+/// Begin with [`verdict`](Self::verdict), [`checks`](Self::checks), [`figures`](Self::figures) and [`history`](Self::history). Most
+/// other fields serve Partita's own reports and searches. Unless the manual names them, they may change with any release.
 #[derive(Clone, Debug)]
 pub struct Run {
     /// The seed of the run.
@@ -191,7 +194,10 @@ impl Run {
     pub fn name(&self, node: NodeId) -> &str {
         self.names.get(node.0 as usize).map_or("?", String::as_str)
     }
+}
 
+#[doc(hidden)]
+impl Run {
     /// Divides the checks by their expectations, which are ordered by phase (`before`, `during`, `after`, `always`) and then
     /// as in the file. The list is empty if the run was not judged.
     #[must_use]
