@@ -27,16 +27,22 @@ fn a_hunt_that_sets_an_objective_aside_names_what_holds() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn a_hunt_that_spares_a_store_an_everyday_fault_says_so_in_its_verdict() {
+fn a_hunt_spares_a_store_an_everyday_fault_only_if_the_file_expects_nothing_of_its_data() {
     let stores = [
-        (r#"{"single":{"sync":"never"}}"#, "HOLDS without crashes of store."),
-        (r#"{"quorum":{"versions":"last_writer_wins"}}"#, "HOLDS without wrong wall clocks of store."),
+        (r#"{"single":{"sync":"never"}}"#, "without crashes of store", "crash"),
+        (r#"{"quorum":{"versions":"last_writer_wins"}}"#, "without wrong wall clocks of store", "clock"),
     ];
-    for (store, verdict) in stores {
-        let command = format!(
-            r#"hunt design.json --seeds 0..2 --set /services/store={store} --set /hypothesis/always=["lost_writes"]"#
-        );
-        folder_with("spared", "one-server").check(&command, 0, verdict, "");
+    for (store, limit, fault) in stores {
+        let folder = folder_with("spared", "one-server");
+        let hunt = |check: &str, seeds: &str, code| {
+            let changes = format!("--set /services/store={store} --set /hypothesis/always=[{check}]");
+            folder.run(&format!("hunt design.json --seeds {seeds} {changes}"), code).stdout
+        };
+
+        let stdout = hunt(r#"{"liveness":{"within":"60s"}}"#, "0..2", 0);
+        assert!(stdout.starts_with("HOLDS") && stdout.contains(limit), "{stdout}");
+        let stdout = hunt(r#""stale_reads""#, "0..100", 1);
+        assert!(stdout.contains(fault), "{stdout}");
     }
 }
 

@@ -252,7 +252,12 @@ fn described(draft: Draft<'_>) -> Result<(Scenario, String), RunError> {
 }
 
 fn add_faults(draft: &mut Draft<'_>, theme: &Theme, focus: &Focus, scale: Span, duration: Span, dice: &mut Dice) {
-    let targets: Vec<_> = draft::targets(draft.base, draft.search).map(|it| subject(it, draft.base)).collect();
+    let mut targets = Vec::new();
+    for service in draft::targets(draft.base, draft.search) {
+        let mut target = subject(service, draft.base);
+        target.tolerance = spared::hunted_tolerance(draft.base, draft.search, service);
+        targets.push(target);
+    }
     if targets.is_empty() {
         return;
     }

@@ -33,7 +33,10 @@ impl Scenario {
 
         let mut spared: Vec<(String, Vec<&str>)> = Vec::new();
         for store in stores.filter(|store| search.scope.targets(&store.name)) {
-            for fault in untolerated_faults(store).into_iter().filter(|fault| fault.is_everyday()) {
+            for fault in untolerated_faults(store, hunted_tolerance(self, search, store))
+                .into_iter()
+                .filter(|fault| fault.is_everyday())
+            {
                 let name = fault.name(store).to_string();
                 match spared.iter_mut().find(|(known, _)| *known == name) {
                     Some((_, stores)) => stores.push(&store.name),
@@ -49,7 +52,7 @@ impl Scenario {
             return Some("all faults, because `of` names other services".to_owned());
         }
 
-        let faults = names_of_untolerated_faults(service);
+        let faults = names_of_untolerated_faults(service, hunted_tolerance(self, search, service));
         let is_built_in = self.kind_of(&service.name).is_some_and(|kind| search.registry.is_built_in(kind));
         let reason = if is_built_in {
             "which the kind does not claim to tolerate with these settings"
@@ -101,8 +104,22 @@ impl SparedFault {
     }
 }
 
-fn untolerated_faults(service: &ServiceSpec) -> Vec<SparedFault> {
-    let tolerance = service.what.tolerates();
+/// Returns the faults that the recipes of a hunt may draw for a service.
+///
+/// A built-in store declines crashes or wrong clocks only if its settings lose data under them, as `"sync": "never"` does. If the file
+/// expects something of its data all the same, those faults are the test. A user's kind declares its own limits, which stay.
+pub(super) fn hunted_tolerance(base: &Scenario, search: &DeepSearch, service: &ServiceSpec) -> Tolerance {
+    let declared = service.what.tolerates();
+    let is_built_in = base.kind_of(&service.name).is_some_and(|kind| search.registry.is_built_in(kind));
+    if !is_built_in || declared == Tolerance::NOTHING || !base.expects_safety() {
+        return declared;
+    }
+
+    let crashes = if declared.crashes == Crashes::None { Crashes::All } else { declared.crashes };
+    Tolerance { crashes, clocks: true, ..declared }
+}
+
+fn untolerated_faults(service: &ServiceSpec, tolerance: Tolerance) -> Vec<SparedFault> {
     let faults = [
         (SparedFault::AllCrashes, tolerance.crashes == Crashes::None),
         (SparedFault::CrashesOfMajority, tolerance.crashes == Crashes::Minority),
@@ -116,11 +133,11 @@ fn untolerated_faults(service: &ServiceSpec) -> Vec<SparedFault> {
     faults.into_iter().filter(|&(_, is_spared)| is_spared).map(|(fault, _)| fault).collect()
 }
 
-fn names_of_untolerated_faults(service: &ServiceSpec) -> Vec<String> {
-    if service.what.tolerates() == Tolerance::NOTHING {
+fn names_of_untolerated_faults(service: &ServiceSpec, tolerance: Tolerance) -> Vec<String> {
+    if tolerance == Tolerance::NOTHING {
         return vec!["all faults".to_owned()];
     }
-    untolerated_faults(service).into_iter().map(|fault| fault.name(service)).collect()
+    untolerated_faults(service, tolerance).into_iter().map(|fault| fault.name(service)).collect()
 }
 
 fn spared_minority(minorities: &Minorities) -> Option<String> {
