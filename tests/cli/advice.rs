@@ -176,7 +176,11 @@ fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
         "{report}"
     );
     assert!(remedy.contains("gives up the limit of 3 on the deliveries of a message that always fails"), "{report}");
-    assert!(trade_off.starts_with(" orders: replies captured -> done [no longer acknowledges"), "{report}");
+    assert!(
+        trade_off
+            .starts_with(" orders: replies captured -> done, and keep app's timeout of 1s [no longer acknowledges"),
+        "{report}"
+    );
     assert!(!report.contains("It holds without") && !report.contains("did not add replicas"), "{report}");
 
     // Eight times as many deliveries have to survive eight times the outage, which they do not.

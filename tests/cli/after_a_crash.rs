@@ -160,7 +160,7 @@ fn locking_handler(lease: &str, fault: Json) -> Json {
         "w": { "handler": { "replicas": 2, "steps": steps } },
     });
     let users =
-        json!({ "calls": "w", "arrivals": { "constant": "5/s" }, "operations": { "write": 1 }, "guards": [] });
+        json!({ "calls": "w", "arrivals": { "constant": "5/s" }, "operations": { "write": 1 }, "timeout": "1s" });
     scenario(services, users, fault, of_requests())
 }
 

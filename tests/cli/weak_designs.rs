@@ -13,7 +13,7 @@ fn design(services: Json, family: &str, mut fault: Json) -> Json {
     fault["for"] = json!("10s");
     json!({
         "version": 1, "title": "A weak design", "duration": "11s", "warm_up": "7s", "services": services,
-        "clients": { "users": { "calls": "web", "arrivals": { "constant": "40/s" }, "operations": { "read": 1 }, "guards": [] } },
+        "clients": { "users": { "calls": "web", "arrivals": { "constant": "40/s" }, "operations": { "read": 1 }, "timeout": "1s" } },
         "faults": [{ "id": "f", family: fault }],
         "hypothesis": { "always": [{ "availability": { "at_least": "95%" } }] },
     })

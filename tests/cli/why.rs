@@ -206,10 +206,9 @@ fn a_plain_client_gets_a_guard_or_a_balancer_and_a_driver_gets_attempts() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_retry_is_no_remedy_if_only_its_longer_default_timeout_helps() {
-    // A third of the requests take 1.5s, and the client waits for 1s.
-    let mut file = with_plain_client(json!([]), "90%");
-    file["services"]["api"]["handler"]["steps"] =
-        json!([{ "chance": { "share": "33%", "then": [{ "wait": "1500ms" }] } }]);
+    // Half of the requests take 1.5s, and the client waits for 1s.
+    let slow_link = json!({ "latency": { "links": { "of": ["api-0"] }, "add": "750ms", "at": "0s" } });
+    let file = with_plain_client(json!([slow_link]), "90%");
 
     let found = search("patience", file, "--runs 150");
     let only_retries = |row: &&Json| {

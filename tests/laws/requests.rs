@@ -176,6 +176,8 @@ fn a_planted_cause_is_named_and_no_other() {
         let cause = match sound.seed % 5 {
             0 => {
                 plant_step(json!({ "wait": "5s" }));
+                let client = file["clients"]["u0"].as_object_mut().expect("a client");
+                client.entry("timeout").or_insert(json!("1s"));
                 "timed out. The longest part of their time was spent in a `wait` of front-0."
             }
             1 => {

@@ -87,6 +87,7 @@ fn two_operations_fill_a_limit_however_it_is_written() {
         let pointer = format!("/services/api/{limit}");
         let mut file = system("1s", json!({ "api": service }));
         file["clients"]["app"]["arrivals"]["constant"] = json!("100/s");
+        file["clients"]["app"]["timeout"] = json!("1s");
         file["hypothesis"]["always"][0]["availability"]["at_least"] = json!("100%");
 
         let shrunk =

@@ -122,7 +122,7 @@ fn a_holder_that_times_out_passes_its_lease_to_the_reader_with_the_most_time() {
     // The store stands still from the start, so each holder times out after a second, and the newest reader has nearly a second
     // left. In 3.5 s the store gets 4 of the 350 reads. The last holder's answer reaches the readers that have come since 2.5 s.
     let parts = json!({
-        "duration": "5s", "clients": { "arrivals": { "constant": "100/s" }, "keys": { "uniform": { "count": 1 } }, "guards": [] },
+        "duration": "5s", "clients": { "arrivals": { "constant": "100/s" }, "keys": { "uniform": { "count": 1 } }, "timeout": "1s" },
         "faults": [{ "pause": { "where": ["db-0"], "at": "1ms", "for": "3.5s" } }],
     });
     let run = traced(&beside("0s", json!("cache")), &parts);

@@ -313,7 +313,7 @@ fn a_wait_in_a_queue_names_the_fault_of_its_workers() {
 #[test]
 fn a_wait_that_outlasts_the_run_is_named() {
     // The first request holds the only place for an hour. The three others wait when the run ends.
-    let client = json!({ "operations": script("read", &[1_000, 2_000, 3_000, 4_000]), "guards": [] });
+    let client = json!({ "operations": script("read", &[1_000, 2_000, 3_000, 4_000]), "timeout": "1s" });
     let slow = json!({ "wait": "1h" });
     let entry = json!({ "api": { "handler": { "deadlines": "ignore", "max_concurrent": 1, "steps": [slow] } } });
     let said = failures(&entry, client.clone(), json!({}));

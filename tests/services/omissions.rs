@@ -253,7 +253,8 @@ fn wasted_lists_the_requests_that_hang() {
     let steps =
         json!([{ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "wait": "2h" }, { "call": "db" }] } }]);
     let services = json!({ "db": { "single": {} }, "api": { "handler": { "steps": steps, "deadlines": "ignore" } } });
-    let clients = json!({ "c": script("api", &[(100, read(0)), (200, write(0, 1)), (300, write(0, 2))]) });
+    let mut clients = json!({ "c": script("api", &[(100, read(0)), (200, write(0, 1)), (300, write(0, 2))]) });
+    clients["c"]["timeout"] = json!("1s");
     let limit = |at_most| json!({ "hypothesis": { "always": [{ "of": "api", "wasted": { "at_most": at_most } }, { "of": "c", "wasted": { "at_most": at_most } }] } });
     assert_all(&run(&services, &clients, limit("60%")), Verdict::Inconclusive, &[("no_answer", 2, true)]);
     assert_all(&run(&services, &clients, limit("70%")), Verdict::Holds, &[("no_answer", 2, false)]);

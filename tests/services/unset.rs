@@ -179,7 +179,8 @@ fn the_memory_limit_counts_the_objects_of_every_replica() {
 
 #[test]
 fn a_client_waits_as_long_as_its_guards() {
-    let mut file = reading(waiting("2s", 1), "20/s", "5s");
+    let mut file = reading(waiting("1ms", 1), "20/s", "5s");
+    file["faults"] = json!([{ "latency": { "links": { "of": ["api-0"] }, "add": "1s", "at": "0s" } }]);
     assert_eq!(unanswered(&assert_verdict(&file, UNAVAILABLE)), 100);
 
     file["clients"]["c"]["guards"] = json!([{ "timeout": "5s" }]);
@@ -197,7 +198,8 @@ fn a_client_waits_for_all_attempts_of_its_driver() {
         (json!({ "attempts": 3, "attempt_timeout": "2s" }), 6),
         (json!({ "attempts": 3, "attempt_timeout": "2s", "timeout": "3s" }), 3),
     ] {
-        let mut file = reading(waiting("1m", 1), "1/s", "10s");
+        let mut file = reading(waiting("1ms", 1), "1/s", "10s");
+        file["faults"] = json!([{ "pause": { "where": ["api-0"], "at": "1ns", "for": "9s" } }]);
         file["clients"]["c"] = driver;
         file["clients"]["c"]["calls"] = json!("api");
         file["clients"]["c"]["operations"] = script("read", &[0]);
