@@ -123,7 +123,7 @@ fn a_failure_to_converge_keeps_its_time_to_settle_its_partition_and_its_bug() {
         read_with(&given_up_rumour(), &registry).settle.to_string()
     );
     assert_eq!((after.faults, &scenario["services"]["store"]["rumour"]["bug"]), (1, &json!(true)), "{scenario}");
-    assert_eq!(irrelevant, [""; 0]);
+    assert_eq!(irrelevant, []);
     let switched_off = repaired(&scenario, &json!({ "/services/store/rumour/bug": false }));
     assert_eq!(verdict(&switched_off, &registry), Verdict::Holds);
 }
