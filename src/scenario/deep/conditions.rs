@@ -46,6 +46,9 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
         if dice.percent(if target.tolerance.drift_ppb == Tolerance::ANY_DRIFT { 15 } else { 75 }) {
             add_drift(draft, stage, target, dice);
         }
+        if depends_on_clocks(draft, target) && dice.one_in(2) {
+            add_offset(draft, stage, target, dice);
+        }
         if target.tolerance.messages && programs.iter().any(|name| name == target.name) {
             add_stream_faults(draft, stage, target, dice);
         }
@@ -139,6 +142,20 @@ fn add_slow_syncs(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget
     }
     draft.add_standing_fault(&stage.window, "disk_slow", json!({ "where": target.all(), "factor": factor }));
     draft.describe(format!("slow disks in {} ({factor} times)", target.name));
+}
+
+/// Whether the hunt sets the wall clocks of a store wrong although the store does not claim to survive that.
+fn depends_on_clocks(draft: &Draft<'_>, target: &ChaosTarget<'_>) -> bool {
+    let service = draft.base.services.iter().find(|service| service.name == target.name);
+    target.tolerance.clocks && service.is_some_and(|service| !service.what.tolerates().clocks)
+}
+
+/// Sets the wall clock of one replica back, so that its writes seem older than earlier ones.
+fn add_offset(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) {
+    let by = format!("-{}", dice.share(stage.scale, 1_000, 10_000));
+    let replica = format!("{}-{}", target.name, dice.between(0, target.replicas - 1));
+    draft.add_standing_fault(&stage.window, "clock_offset", json!({ "where": [replica], "by": by }));
+    draft.describe(format!("a wrong clock in {}", target.name));
 }
 
 /// Puts the clocks at both ends of the tolerated drift, with the leader at one and its followers at the other.
