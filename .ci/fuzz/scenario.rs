@@ -5,8 +5,8 @@
 use std::hint::black_box;
 use std::sync::LazyLock;
 
-use partita_explore::origin::Origin;
 use partita::scenario::{Document, Problems, Registry, Scenario};
+use partita_explore::origin::Origin;
 
 static REGISTRY: LazyLock<Registry> = LazyLock::new(Registry::standard);
 

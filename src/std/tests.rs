@@ -11,9 +11,9 @@ use std::time::{Duration, Instant, SystemTime};
 
 use partita::check::Verdict;
 use partita::explore::check_determinism;
-use partita_host::{Tag, WALL_EPOCH_NANOS};
 use partita::prelude::*;
 use partita::scenario::{Run, RunOptions, Scenario};
+use partita_host::{Tag, WALL_EPOCH_NANOS};
 use partita_tokio::AsyncNode;
 use serde_json::{Value as Json, json};
 

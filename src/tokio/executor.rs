@@ -13,8 +13,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
-use partita_host::SeenPanic;
 use partita::kernel::Span;
+use partita_host::SeenPanic;
 use tokio::runtime::{Builder, Handle, Runtime};
 
 use crate::hooks::Hooks;

@@ -1,7 +1,7 @@
 //! What a process receives, and the handles with which it answers.
 
-use partita_host::{EndpointId, Message, NodeId, Reply, Request, RequestId, Terms};
 use partita::kernel::Span;
+use partita_host::{EndpointId, Message, NodeId, Reply, Request, RequestId, Terms};
 
 use crate::envelope::{Envelope, Purpose, RpcId};
 use crate::host::Host;

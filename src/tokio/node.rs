@@ -8,11 +8,11 @@ use std::any::type_name;
 use std::panic::resume_unwind;
 use std::time::Duration;
 
+use partita::kernel::{Span, stable_hash};
 use partita_host::{
     CallError, CallId, ComputationId, Context, DiskId, DiskResult, Message, NoClone, Node, NodeId, NotDone, Reply,
     Request, RequestId, TaskPoint, View,
 };
-use partita::kernel::{Span, stable_hash};
 
 use crate::calls::SiteTicket;
 use crate::envelope::{Envelope, Purpose};

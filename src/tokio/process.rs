@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 
-use partita_host::{ComputationId, Context, Message, RemarkKind, SpanId, TaskPoint};
 use partita::kernel::Span;
 use partita::store::WriteAheadLog;
+use partita_host::{ComputationId, Context, Message, RemarkKind, SpanId, TaskPoint};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot};
 

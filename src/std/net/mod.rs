@@ -20,8 +20,8 @@ use std::ffi::{CStr, CString};
 use std::mem::ManuallyDrop;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use partita_host::{Directory, FutileSegment, NodeId, Segment, TcpStack};
 use partita::kernel::{Span, Time};
+use partita_host::{Directory, FutileSegment, NodeId, Segment, TcpStack};
 use partita_tcp::Errno;
 use partita_tcp::stack::Stack;
 

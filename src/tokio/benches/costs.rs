@@ -7,9 +7,9 @@
 
 use std::time::{Duration, Instant};
 
+use partita::prelude::*;
 use partita_host::{Builder, HostSettings, Link, Simulation, ZoneId};
 use partita_kernel::Sampler;
-use partita::prelude::*;
 use partita_tokio::{AsyncNode, Host, Inbox, Input};
 
 const NODES: u32 = 5;

@@ -9,9 +9,9 @@ use std::fmt::Debug;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use partita_host::{EndpointId, Reply, Request, Terms};
 use partita::scenario::Registry;
 use partita::store::Tolerance;
+use partita_host::{EndpointId, Reply, Request, Terms};
 use tokio::net::TcpListener;
 
 use crate::Host;

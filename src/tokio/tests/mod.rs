@@ -12,9 +12,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use partita::explore::quietly;
-use partita_host::Tag;
 use partita::prelude::*;
 use partita::scenario::{Run, RunOptions, Scenario};
+use partita_host::Tag;
 use serde_json::{Value as Json, json};
 
 use crate::{AsyncNode, Host, Inbox};
