@@ -11,8 +11,8 @@ mod text;
 
 use std::hint::black_box;
 
-use partita_advice::remedies::differences;
 use partita::scenario::Document;
+use partita_advice::remedies::differences;
 use serde_json::Value;
 
 const FORM_FEED: u8 = 0x0c;

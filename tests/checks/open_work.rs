@@ -264,8 +264,11 @@ fn folder(test: &str, name: &str) -> Folder {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hunt_does_not_blame_slow_work() {
-    for name in ["slow-hints", "five-second-jobs", "consumer-restart"] {
-        let hunt = folder(&format!("slow-work-{name}"), name).document("hunt design.json --seeds 0..12", 0);
+    // Wrong clocks would refute `last_writer_wins`.
+    let vectors = r#"--set /services/db/quorum/versions="version_vectors""#;
+    for (name, change) in [("slow-hints", vectors), ("five-second-jobs", ""), ("consumer-restart", "")] {
+        let command = format!("hunt design.json --seeds 0..12 {change}");
+        let hunt = folder(&format!("slow-work-{name}"), name).document(&command, 0);
         assert_eq!(hunt["verdict"], "holds", "{name}");
     }
 }

@@ -53,6 +53,18 @@ const FENCED: &str =
     r#"/services/store/primary_replica/failover/fence=true /services/store/primary_replica/wait_for={"replicas":1}"#;
 const WAITING: &str = r#"/services/db/primary_replica/wait_for={"replicas":1}"#;
 
+/// With a wrong clock, a later write loses even if the quorums overlap.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn overlapping_quorums_do_not_repair_last_writer_wins() {
+    let folder = hunted("last-writer-wins", &design("last-writer-wins"));
+    let found = search(&folder, "");
+    assert_eq!(
+        spelled(&found["remedies"][0]["design_edits"]),
+        r#"/services/store/quorum/r=2 /services/store/quorum/versions="version_vectors""#
+    );
+}
+
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_first_row_is_the_textbook_repair() {
@@ -66,7 +78,6 @@ fn the_first_row_is_the_textbook_repair() {
         ("replica-reads", r#"/clients/mobile/reads="primary" /clients/web/reads="primary""#),
         ("no-election-restriction", "/services/db/raft/without=[]"),
         ("reads-behind-handler", r#"/services/api/handler/steps/0/reads="primary""#),
-        ("last-writer-wins", "/services/store/quorum/r=2"),
     ];
     in_parallel(&cases, |&(name, repair)| {
         let folder = hunted(name, &design(name));

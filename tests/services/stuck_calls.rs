@@ -58,11 +58,8 @@ fn assert_stuck(file: &Json, name: &str) {
     assert!(check(&run, name).explanation.contains(CAUSE), "{text}");
     assert_eq!(text.matches("has no timeout").count(), 1, "{text}");
 
-    // A check that has missed a written deadline has a cause of its own.
-    if file.get("settle").is_none() {
-        let settings = check(&run, name).settings();
-        assert!(settings.iter().any(|setting| setting.name == "timeout" && setting.is_cause), "{text}");
-    }
+    let settings = check(&run, name).settings();
+    assert!(settings.iter().any(|setting| setting.name == "timeout" && setting.is_cause), "{text}");
 }
 
 #[track_caller]

@@ -87,7 +87,7 @@ pub(crate) fn of_liveness(finding: Finding, run: &FinishedRun<'_>, recovery: &Re
 
 /// Counts the last writes of each client and endpoint, if they came after the faults and all failed for at least `patience`.
 fn failing_writes(run: &FinishedRun<'_>, patience: Span) -> usize {
-    let ends = run.faults.iter().filter(|fault| fault.touched > 0).map(|fault| start_of_recovery(fault));
+    let ends = run.faults.iter().filter(|fault| fault.touched > 0).map(start_of_recovery);
     let healed = ends.max().unwrap_or(Time::ZERO);
     let mut streaks: BTreeMap<_, (usize, Time, Time)> = BTreeMap::new();
     for write in run.recording.history.operations.iter().filter(|it| !it.request.is_read() && it.invoked >= healed) {

@@ -45,6 +45,11 @@ pub(super) fn account_for_stuck_calls(
     let is_late = finding.verdict == Verdict::Refuted(Class::Liveness);
     if is_late {
         finding.explanation = finding.explanation.clone().then(Some(cause));
+
+        // The probes of `liveness` have causes of their own.
+        if !clause.is_liveness() {
+            *lead = Some(Lead::StuckCalls(calls));
+        }
         return;
     }
     let seems_live = clause.is_liveness() && finding.verdict == Verdict::Holds;

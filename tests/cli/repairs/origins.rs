@@ -83,6 +83,7 @@ fn a_damaged_origin_is_refused_or_ignored() {
 fn the_design_keeps_its_parameters_and_needs_no_other_file() {
     let mut design = design("last-writer-wins");
     design["parameters"] = json!({ "one": 1, "load": { "schedule": { "file": "rates.csv" } } });
+    design["services"]["store"]["quorum"]["versions"] = json!("version_vectors");
     design["services"]["store"]["quorum"]["r"] = json!("$one");
     design["clients"]["app"]["operations"]["read"] = json!("$one");
     design["clients"]["app"]["arrivals"] = json!("$load");
