@@ -60,7 +60,7 @@ use crate::{CausalContext, DiskId, DiskOperation, Node, NodeId, Reply, RequestId
 /// # Advanced
 ///
 /// - Call other services: [`service`](Self::service), [`name_of`](Self::name_of), [`directory`](Self::directory),
-///   [`listed`](Self::listed), [`call`](Self::call), [`call_on_terms`](Self::call_on_terms),
+///   [`call`](Self::call), [`call_on_terms`](Self::call_on_terms),
 ///   [`call_in_version`](Self::call_in_version), [`use_pool`](Self::use_pool)
 /// - Pass requests on: [`forward`](Self::forward), [`pass_back`](Self::pass_back), [`trail`](Self::trail),
 ///   [`leave_trail`](Self::leave_trail), [`notify`](Self::notify)

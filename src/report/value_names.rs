@@ -144,7 +144,7 @@ pub fn named_request(id: &str, asks: &str) -> String {
     format!("{}: {}", request_name(id), ValueNames::default().for_request(id).print(asks))
 }
 
-/// Returns the id that a name from [`request_name`] stands for. Any other text is returned as it is.
+/// Returns the id that a name from `request_name` stands for. Any other text is returned as it is.
 pub fn request_id(name: &str) -> String {
     let id = name.rsplit_once('-').and_then(|(client, rest)| {
         let (letters, digits) = rest.split_at(rest.find(|character: char| character.is_ascii_digit())?);
