@@ -26,7 +26,7 @@ fn the_crate_exports_few_names() {
 
 #[test]
 fn few_items_are_hidden() {
-    let sources = files_with_extension(&support::root().join("src"), "rs");
+    let sources = files_with_extension(support::root().join("src"), "rs");
     let marks: usize = sources.iter().map(|file| text_of(file).matches("#[doc(hidden)]").count()).sum();
     assert!(
         marks <= MOST_HIDDEN_MARKS,
@@ -38,7 +38,7 @@ fn few_items_are_hidden() {
 #[test]
 fn the_programs_of_the_manual_import_no_inner_package() {
     let inner = Regex::new(r"\bpartita_(\w+)::").unwrap();
-    let mut programs = files_with_extension(&support::root().join("examples"), "rs");
+    let mut programs = files_with_extension(support::root().join("examples"), "rs");
     programs.extend(LINKED_TESTS.map(|name| support::root().join(name)));
 
     for program in programs {
