@@ -1,4 +1,4 @@
-//! The cells of `requests.csv` that say who asked whom, and what was written and found.
+//! The cells of `requests.csv` for the client, the replica, and the values that were written and found.
 
 use partita_host::{Request, Value};
 use partita_load::{Operation, Outcome};
