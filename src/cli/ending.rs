@@ -1,12 +1,13 @@
 //! Early termination of a command, on an interrupt or at its time limit. No run begins after that; runs in progress
 //! may take a moment longer and are then abandoned.
 
-use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Arc, Once};
 use std::time::Duration;
 
 use partita_kernel::Span;
+use signal_hook::consts::{SIGINT, SIGTERM};
 
 /// The exit code of an interrupted command.
 pub(super) const INTERRUPTED: u8 = 130;
@@ -21,19 +22,33 @@ static IS_CANCELLED: AtomicBool = AtomicBool::new(false);
 /// Set while no work is in progress that would notice an interrupt.
 static ENDS_AT_ONCE: AtomicBool = AtomicBool::new(false);
 
-/// Set when the process is interrupted; a second interruption ends it at once.
+/// Set when the process gets SIGINT or SIGTERM; a second one ends it at once. SIGHUP is left alone, so that `nohup` works.
 pub(super) fn interrupted() -> &'static AtomicBool {
     static HANDLER: Once = Once::new();
     HANDLER.call_once(|| {
-        // If the handler cannot be set, an interrupt ends the process. The journal still keeps the finished runs.
-        let _ = ctrlc::set_handler(|| {
-            if IS_INTERRUPTED.swap(true, Ordering::Relaxed) || ENDS_AT_ONCE.load(Ordering::Relaxed) {
-                std::process::exit(i32::from(INTERRUPTED));
-            }
-            after(MOMENT / 2, || IS_CANCELLED.store(true, Ordering::Relaxed));
-        });
+        // If a handler cannot be set, its signal ends the process. The journal still keeps the finished runs.
+        let has_signal = Arc::new(AtomicBool::new(false));
+        for signal in [SIGINT, SIGTERM] {
+            _ = signal_hook::flag::register(signal, Arc::clone(&has_signal));
+        }
+        after(Duration::ZERO, move || follow_signals(&has_signal));
     });
     &IS_INTERRUPTED
+}
+
+#[expect(clippy::disallowed_methods, reason = "a signal handler can only set a flag")]
+fn follow_signals(has_signal: &AtomicBool) {
+    loop {
+        std::thread::sleep(TICK / 4);
+        if !has_signal.swap(false, Ordering::Relaxed) {
+            continue;
+        }
+
+        if IS_INTERRUPTED.swap(true, Ordering::Relaxed) || ENDS_AT_ONCE.load(Ordering::Relaxed) {
+            std::process::exit(i32::from(INTERRUPTED));
+        }
+        after(MOMENT / 2, || IS_CANCELLED.store(true, Ordering::Relaxed));
+    }
 }
 
 /// Lets an interrupt end the process at once, as it does without a handler: at a prompt, nothing checks [`interrupted`].

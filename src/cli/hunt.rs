@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use partita_check::{Verdict, counted};
 use partita_explore::endless_code::note_refutation;
 use partita_explore::origin::{FoundBy, Origin};
-use partita_explore::{CorpusEntry, Hunt, Shrunk, recheck};
+use partita_explore::{CorpusEntry, Hunt, Shrunk, recheck, repeat_in_full};
 use partita_kernel::Span;
 use partita_report::{
     HuntReport, explanation_of_check, failed_story, integer, other_run_note, shell_word, shrunk_steps, wrap,
@@ -32,6 +32,10 @@ use super::{backups, corpus, design, files, shrink, writing};
 const SEEDS: u64 = 2_000;
 const SEEDS_OF_PROCESSES: u64 = 32;
 
+/// Such a hunt of real processes ends sooner once they have made this many system calls, but not before this many seeds.
+const SYSTEM_CALLS: u64 = 1_200_000;
+const FEWEST_SEEDS_OF_PROCESSES: u64 = 8;
+
 /// The time between two lines on the progress of real processes, outside a terminal.
 const LINES_APART: Duration = Duration::from_secs(30);
 
@@ -46,7 +50,7 @@ pub(super) struct HuntArguments {
     /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
     scenario: String,
-    /// The seeds, without the end; by default 0..2000, 0..32 with real processes, or as many as fit into --time.
+    /// The seeds, without the end; by default 0..2000, 8 to 32 with real processes, or as many as fit into --time.
     #[arg(long, value_name = "A..B", value_parser = many::seeds)]
     seeds: Option<Range<u64>>,
     /// Starts no further seed after this time, such as 60s. A failure is still shrunk.
@@ -75,6 +79,9 @@ pub(super) struct HuntArguments {
     /// The folder of `--programs`, which suggested commands repeat.
     #[arg(skip)]
     programs_folder: Option<String>,
+    /// Whether neither `--seeds` nor `--time` sets the budget.
+    #[arg(skip)]
+    has_usual_budget: bool,
 }
 
 /// A failure that has been repeated.
@@ -116,7 +123,9 @@ pub(super) fn hunt(registry: &Registry, arguments: &HuntArguments, output: &mut 
     let usual_seeds = if scenario.has_processes() { SEEDS_OF_PROCESSES } else { SEEDS };
     let seeds = arguments.seeds.clone().unwrap_or(0..if time.is_some() { u64::MAX } else { usual_seeds });
     let programs_folder = output.programs.clone();
-    let arguments = HuntArguments { time, seeds: Some(seeds), programs_folder, ..arguments.clone() };
+    let has_usual_budget = arguments.seeds.is_none() && time.is_none();
+    let arguments =
+        HuntArguments { time, seeds: Some(seeds), programs_folder, has_usual_budget, ..arguments.clone() };
     let mut report = match hunt_design(registry, &document, &scenario, &arguments, output)? {
         Continue(report) => report,
         Break(exit_code) => return Ok(exit_code),
@@ -193,18 +202,20 @@ fn hunt_design(
     let mut outcome =
         HuntOutcome { arguments, report: HuntReport { scenario, hunt: &hunt }, elapsed, catch: None, doubt: None };
 
-    // A hunt that finds nothing repeats one seed too, because a nondeterministic node makes its result worthless.
-    let repeated = match &hunt.found {
+    let repeated = partita_explore::quietly(|| match hunt.found.as_ref().zip(hunt.fingerprint.as_deref()) {
         // The failure is kept even after an interrupt.
-        Some((seed, _)) => Some((scenario.clone().cancelled_by(never_cancelled()), *seed)),
+        Some(((seed, _), first)) => {
+            Some(repeat_in_full(&scenario.clone().cancelled_by(never_cancelled()), *seed, first))
+        }
         None if hunt.runs == 0 || interrupted().load(Ordering::Relaxed) => None,
-        None => Some((
-            scenario.clone(),
-            hunt.inconclusive_seed.filter(|_| hunt.is_inconclusive()).unwrap_or(arguments.seeds().start),
-        )),
-    };
+        // A hunt that finds nothing repeats one seed too, because a nondeterministic node makes its result worthless.
+        None => {
+            let doubtful = if hunt.is_inconclusive() { hunt.inconclusive_seed } else { None };
+            Some(recheck(scenario, doubtful.unwrap_or(arguments.seeds().start), true))
+        }
+    });
 
-    match repeated.map(|(scenario, seed)| partita_explore::quietly(|| recheck(&scenario, seed, true))) {
+    match repeated {
         Some(Ok((mut run, Some((second, difference))))) => {
             run.verdict = Verdict::Nondeterministic;
             let runs = DivergentRuns {
@@ -266,28 +277,43 @@ fn search(
     } else {
         "{bar:30} {pos}/{len} seeds, {eta} left; {msg}"
     };
-    let bar = ProgressBar::new(seeds.end - seeds.start)
+    let all_seeds = seeds.end - seeds.start;
+    let bar = ProgressBar::new(all_seeds)
         .with_style(ProgressStyle::with_template(template).expect("the template is right"));
     let mut next_line = Duration::ZERO;
-    let watch = |hunt: &Hunt| {
+    let wants_more = |hunt: &Hunt| {
         if let Some((seed, failure)) = &hunt.found {
             note_refutation(|| {
                 format!("{failure}, under seed {seed}. `--seeds {seed}..{} --no-shrink` reports it.", seed + 1)
             });
         }
+        let total = if arguments.has_usual_budget { affordable_seeds(hunt).min(all_seeds) } else { all_seeds };
+        bar.set_length(total);
         bar.set_position(hunt.runs);
         bar.set_message(counted(hunt.exposure.faults, "fault"));
 
-        if bar.is_hidden() && scenario.has_processes() && hunt.found.is_none() && bar.elapsed() >= next_line {
+        if bar.is_hidden()
+            && scenario.has_processes()
+            && hunt.found.is_none()
+            && hunt.runs < total
+            && bar.elapsed() >= next_line
+        {
             next_line = bar.elapsed() + LINES_APART;
-            let total = bar.length().filter(|_| arguments.time.is_none());
-            output.hint(&progress_line(hunt.runs, total, bar.elapsed()));
+            output.hint(&progress_line(hunt.runs, arguments.time.is_none().then_some(total), bar.elapsed()));
         }
+        hunt.runs < total
     };
 
-    let result = quietly(|| Hunt::run(&scenario, seeds, arguments.parallel.count(), &|| time.is_over(), watch));
+    let result =
+        quietly(|| Hunt::run_while(&scenario, seeds, arguments.parallel.count(), &|| time.is_over(), wants_more));
     bar.finish_and_clear();
     result
+}
+
+/// Returns the number of seeds that the usual budget allows, if the further ones cost as much as those so far.
+fn affordable_seeds(hunt: &Hunt) -> u64 {
+    let affordable = (SYSTEM_CALLS * hunt.runs).checked_div(hunt.system_calls).unwrap_or(u64::MAX);
+    affordable.max(FEWEST_SEEDS_OF_PROCESSES)
 }
 
 fn progress_line(runs: u64, total: Option<u64>, elapsed: Duration) -> String {
@@ -306,13 +332,6 @@ fn keep(
     arguments: &HuntArguments,
     output: &mut Output<'_>,
 ) -> Result<Catch, CommandError> {
-    if Hunt::failure_of(&original).is_none() {
-        let says = format!(
-            "error: seed {} failed once, but not when it was repeated: a node is nondeterministic",
-            original.seed
-        );
-        return Err(CommandError::usage(says));
-    }
     let origin = Origin::new(design, FoundBy::seeds_of(scenario), original.seed);
     let mut catch = Catch { original_file: original.for_keeping(&original.resolved), original, shrunk: None, origin };
 
@@ -323,17 +342,12 @@ fn keep(
             output.written(written);
         }
         output.hint(&format!("seed {} fails; shrinking it, which Ctrl-C ends", catch.original.seed));
-        match shrink::with_progress(registry, scenario, catch.original.seed) {
+        match shrink::with_progress(registry, scenario, |shrinking| {
+            shrinking.shrink_run(scenario, catch.original.clone())
+        }) {
             Ok(shrunk) => catch.shrunk = Some(shrunk),
             Err(error) => output.hint(&format!("seed {} cannot be shrunk: {error}", catch.original.seed)),
         }
-    }
-
-    // The elections and messages of a story come from the trace.
-    if catch.shrunk.is_none() {
-        let options = RunOptions { seed: catch.original.seed, keep_trace: true };
-        let traced = partita_explore::quietly(|| scenario.run(options));
-        catch.original = traced.unwrap_or(catch.original);
     }
 
     if let Some(path) = &arguments.out {
@@ -501,6 +515,9 @@ impl HuntOutcome<'_> {
             "spared": scenario.spared_faults(),
             "exposure": hunt.exposure,
             "never_reached": self.report.unreached_paths(),
+            "crash_sites": Value::from_iter(hunt.sites.iter().map(|(site, faults)| {
+                json!({ "service": site.service, "site": site.name, "faults": faults })
+            })),
             "failure": failure,
         })
     }

@@ -5,7 +5,7 @@ use serde_json::json;
 use partita_check::Verdict;
 use partita_explore::{Difference, recheck, repeat_once};
 use partita_host::End;
-use partita_report::{TraceFile, causes_of_nondeterminism, difference, document, shell_word};
+use partita_report::{TraceFile, causes_of_nondeterminism, changed_host_files, difference, document, shell_word};
 use partita_scenario::{Run, Scenario};
 
 use super::output::{CommandError, Output, OutputFormat};
@@ -47,9 +47,10 @@ pub(super) fn report(
             let at = if set.is_empty() { String::new() } else { format!(" with {}", set.join(", ")) };
             let again = again.map_or_else(String::new, |command| format!("\nlook:  {command}\n"));
             output.say(&format!(
-                "NONDETERMINISTIC\n\nTwo runs of seed {}{at} differ in {}.\n{parts}\n{}\n{again}",
+                "NONDETERMINISTIC\n\nTwo runs of seed {}{at} differ in {}.\n{parts}\n{}{}\n{again}",
                 one.seed,
                 found.what.join(", "),
+                changed_host_files([one, other]),
                 causes_of_nondeterminism(one),
             ));
         }

@@ -136,14 +136,25 @@ pub(super) fn run(registry: &Registry, arguments: &ShrinkArguments, output: &mut
 }
 
 /// Shrinks a run within the default budget, or until the user interrupts.
-pub(super) fn with_progress(registry: &Registry, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
+pub(super) fn with_progress(
+    registry: &Registry,
+    scenario: &Scenario,
+    shrink: impl FnOnce(&Shrinking<'_>) -> Result<Shrunk, ShrinkError>,
+) -> Result<Shrunk, ShrinkError> {
+    /// Real processes make these in about half a minute. `partita shrink` goes on from there.
+    const MOST_SYSTEM_CALLS: u64 = 1_000_000;
+
     let budget = Shrinking::usual_budget(scenario);
     let progress = Progress::new(scenario, Some(budget));
     let watch = |runs, size| progress.show(runs, size);
     let is_over = || interrupted().load(Ordering::Relaxed);
 
-    let outcome =
-        Shrinking { is_over: &is_over, watch: &watch, ..Shrinking::new(registry, budget) }.shrink(scenario, seed);
+    let outcome = shrink(&Shrinking {
+        most_system_calls: MOST_SYSTEM_CALLS,
+        is_over: &is_over,
+        watch: &watch,
+        ..Shrinking::new(registry, budget)
+    });
     progress.bar.finish_and_clear();
     outcome
 }
@@ -217,7 +228,7 @@ pub(super) fn lowest_of_groups(
             let file = folder.join(layout::safe_name(&name));
             // An earlier result for this failure is better than a partial one, or none.
             let has_earlier = earlier.remove(&file);
-            match with_progress(registry, &point.scenario, seed) {
+            match with_progress(registry, &point.scenario, |shrinking| shrinking.shrink(&point.scenario, seed)) {
                 Ok(_) if has_earlier && is_over() => left += 1,
                 Ok(shrunk) => {
                     let kept = Origin::of_resolved(&point.scenario, seed).written_into(&shrunk.scenario);

@@ -103,6 +103,27 @@ pub fn repeat_once(scenario: &Scenario, run: &Run) -> Result<Option<(Run, Run, D
     describe(scenario, run.seed, [&first, &repeat]).map(Some)
 }
 
+/// Repeats a run of a search with all its records and a trace. If the repeat differs, it returns two other runs with traces, and the
+/// difference.
+///
+/// # Errors
+/// If the scenario cannot be run.
+pub fn repeat_in_full(
+    scenario: &Scenario,
+    seed: u64,
+    first: &Fingerprint,
+) -> Result<(Run, Option<(Run, Difference)>), RunError> {
+    let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true }))?;
+    let repeat = Fingerprint::of_figures(&run);
+    if first.differences(&repeat).is_empty() {
+        return Ok((run, None));
+    }
+
+    drop(run);
+    let (one, other, difference) = describe(scenario, seed, [first, &repeat])?;
+    Ok((one, Some((other, difference))))
+}
+
 /// Makes two more runs with traces, after two runs have differed. A rare difference may not show again, and counts nevertheless.
 fn describe(scenario: &Scenario, seed: u64, seen: [&Fingerprint; 2]) -> Result<(Run, Run, Difference), RunError> {
     let (mut one, other, difference) = quietly(|| check_determinism(scenario, seed))?;
@@ -114,7 +135,8 @@ fn describe(scenario: &Scenario, seed: u64, seen: [&Fingerprint; 2]) -> Result<(
 }
 
 /// The parts of a run that its repeat has to match. The large ones are hashed.
-struct Fingerprint {
+#[derive(Clone, Debug)]
+pub struct Fingerprint {
     digest: u64,
     verdict: (Verdict, Vec<Check>),
     history: u64,
@@ -126,6 +148,11 @@ struct Fingerprint {
 }
 
 impl Fingerprint {
+    /// Leaves out the parts that a run has only with its optional records.
+    pub(crate) fn of_figures(run: &Run) -> Self {
+        Self { verdict: (run.verdict, Vec::new()), final_state: 0, ..Self::of(run) }
+    }
+
     fn of(run: &Run) -> Self {
         let metrics = &run.metrics;
         let counts = [metrics.invoked, metrics.ok, metrics.no, metrics.fail, metrics.info];

@@ -5,14 +5,15 @@
 //! Without a check, it stops after the probe only for built-in kinds. A user's own kind may panic or never let time
 //! pass, and such a hunt has always exited with 1.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_check::{Class, Verdict};
 use partita_host::End;
-use partita_scenario::{Exposure, Run, RunError, Scenario};
+use partita_scenario::{Exposure, Run, RunError, Scenario, Site};
 
+use super::determinism::Fingerprint;
 use super::pool::Pool;
 use super::row::Failure;
 
@@ -44,13 +45,21 @@ pub struct Hunt {
     pub reached: BTreeSet<String>,
     /// The lowest failing seed, and its failure.
     pub found: Option<(u64, Failure)>,
+    /// The marks of that run, which its repeat has to match.
+    pub fingerprint: Option<Box<Fingerprint>>,
+    /// The crash sites that real processes have reached, each with the number of faults at it.
+    pub sites: BTreeMap<Site, u64>,
+    /// The system calls of real processes, which measure the cost of the hunt.
+    pub system_calls: u64,
 }
 
 impl Hunt {
     /// Returns the failure of a run if a hunt looks for it. Availability and latency depend on the load, which most seeds change.
+    /// Only a few seeds keep an expectation of those, with a load that suits it.
     pub fn failure_of(run: &Run) -> Option<Failure> {
-        let is_wanted =
-            matches!(run.verdict.class()?, Class::Safety | Class::Crash | Class::Liveness) || run.only_reorders_tasks;
+        let is_wanted = matches!(run.verdict.class()?, Class::Safety | Class::Crash | Class::Liveness)
+            || run.only_reorders_tasks
+            || run.judges_recovery;
         Failure::of_run(run).filter(|_| is_wanted)
     }
 
@@ -64,6 +73,20 @@ impl Hunt {
         jobs: usize,
         is_over: &(dyn Fn() -> bool + Sync),
         mut watch: impl FnMut(&Self),
+    ) -> Result<Self, RunError> {
+        Self::run_while(scenario, seeds, jobs, is_over, |hunt| {
+            watch(hunt);
+            true
+        })
+    }
+
+    /// As [`Self::run`], and ends at the first result for which `wants_more` is false.
+    pub fn run_while(
+        scenario: &Scenario,
+        seeds: Range<u64>,
+        jobs: usize,
+        is_over: &(dyn Fn() -> bool + Sync),
+        mut wants_more: impl FnMut(&Self) -> bool,
     ) -> Result<Self, RunError> {
         if scenario.has_nothing_to_hunt() {
             return Ok(Self { has_nothing_to_check: true, ..Self::default() });
@@ -81,16 +104,17 @@ impl Hunt {
         let mut hunt = Self::default();
         let mut first_error = None;
         pool.run_in_order(seeds, run_seed, |result| {
+            let mut is_enough = false;
             match result {
                 Ok(next) => {
                     hunt.merge(next);
-                    watch(&hunt);
+                    is_enough = !wants_more(&hunt);
                 }
                 // A cancelled run leaves a gap, and a failure behind it is still worth keeping.
                 Err(RunError::Cancelled) => {}
                 Err(error) => first_error = Some(error),
             }
-            if hunt.is_decided() || first_error.is_some() {
+            if is_enough || hunt.is_decided() || first_error.is_some() {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
@@ -129,8 +153,16 @@ impl Hunt {
         let of_hypothesis = run.expectations.iter().map(|(_, count)| count).sum();
         let judged_under_faults = if run.only_reorders_tasks { 0 } else { of_hypothesis };
 
+        let mut sites = BTreeMap::from_iter(run.sites.all.iter().map(|site| (site.clone(), 0)));
+        for hit in run.sites.of_faults.values() {
+            *sites.entry(hit.site.clone()).or_default() += 1;
+        }
+
         Self {
             runs: 1,
+            fingerprint: failure.is_some().then(|| Box::new(Fingerprint::of_figures(run))),
+            sites,
+            system_calls: run.processes.system_calls,
             events: run.events + run.epilogue_events + run.exposure.walk_events,
             inconclusive: is_inconclusive.into(),
             inconclusive_seed: is_inconclusive.then_some(run.seed),
@@ -154,6 +186,11 @@ impl Hunt {
         self.exposure += next.exposure;
         self.reached.extend(next.reached);
         self.found = self.found.take().or(next.found);
+        self.fingerprint = self.fingerprint.take().or(next.fingerprint);
+        self.system_calls += next.system_calls;
+        for (site, faults) in next.sites {
+            *self.sites.entry(site).or_default() += faults;
+        }
 
         for check in next.checks {
             if !self.checks.contains(&check) {

@@ -32,7 +32,7 @@ pub use corpus::{CorpusEntry, Replay, ReplayOutcome, merge};
 pub use coverage::{Coverage, Plateau, Sight};
 pub use crash_points::{CrashPoint, CrashPoints, CrashPointsError, crash_points};
 pub use detail::{Asked, Bucket, Detail, WithinRun};
-pub use determinism::{Difference, check_determinism, first_difference, recheck, repeat_once};
+pub use determinism::{Difference, check_determinism, first_difference, recheck, repeat_in_full, repeat_once};
 pub use exhaustive::{DeviationLevel, Exhaustive, Exploration, ExploreError, Extent, FoundFailure};
 pub use figures::{FigureMean, figure_means};
 pub use latencies::{Counts, Latencies, histogram_log};

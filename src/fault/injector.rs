@@ -1,8 +1,9 @@
 //! Applies a plan to a simulation, and reports its effect.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
-use partita_host::{Cut, MessageDeed, MessageFault, NodeId, NodeSet, Simulation, Tally, class};
+use partita_host::{Cut, Lookout, MessageDeed, MessageFault, NodeId, NodeSet, Sign, Simulation, Tally, class};
 use partita_kernel::{EventClass, Gather, Purpose, Span, Stream, Streams, Time};
 
 use super::budget::{Keep, Out, cut_off, granted, within};
@@ -82,6 +83,8 @@ pub(super) struct Tracked {
     pub(super) lookout: Option<usize>,
     /// The event that it waits for from its planned start, and the time at which it gives up.
     reaction: Option<(Reaction, Time)>,
+    /// The event at its target that takes the place of its planned start, and the time in which that may come.
+    pub(super) aim: Option<(Sign, Range<Time>)>,
     pub(super) hit: Option<Hit>,
     /// The states of its targets when it hit them.
     pub(super) found: Found,
@@ -133,7 +136,7 @@ impl Injector {
     }
 
     /// Lets the faults at these places of the plan, which start in ascending order before `until`, each wait for an event.
-    pub fn react(&mut self, faults: std::ops::Range<usize>, reaction: &Reaction, mut until: Time) {
+    pub fn react(&mut self, faults: Range<usize>, reaction: &Reaction, mut until: Time) {
         for tracked in self.faults[faults].iter_mut().rev() {
             tracked.reaction = Some((reaction.clone(), until));
             until = tracked.fault.start.instant().unwrap_or(until);
@@ -160,6 +163,12 @@ impl Injector {
             simulation.name_fault(tracked.fault.host_id(), &tracked.fault.id);
             if let (Some((reaction, until)), Start::At(from)) = (&tracked.reaction, &tracked.fault.start) {
                 tracked.lookout = Some(simulation.look_out(reaction.lookout(*from..*until, simulation, class)));
+                continue;
+            }
+            if let Some((sign, window)) = tracked.aim.take() {
+                let at = tracked.fault.what.may_hit(simulation);
+                tracked.lookout =
+                    Some(simulation.look_out(Lookout { sign, at, times: 1, window, delay: Span::ZERO, class }));
                 continue;
             }
 
@@ -271,10 +280,7 @@ impl Injector {
         let is_open = |it: &Tracked| it.is_exclusive && it.is_at_work() && it.fault.lasts.is_none();
         let Some(number) = self.faults.iter().position(is_open) else { return };
 
-        let end = simulation.now() + Span::from_nanos(1);
-        let fault = &mut self.faults[number].fault;
-        fault.lasts = fault.start.instant().map(|start| end.since(start));
-        self.request_token(simulation, class::FAULT_END, end, number);
+        self.end_at(simulation, number, simulation.now() + Span::from_nanos(1));
     }
 
     /// Ends the unfinished rollouts whose spares a starting one needs, as a new revision does in Kubernetes.
@@ -413,13 +419,21 @@ impl Injector {
     /// Ends all active faults in the order of their ids, and cancels the others. A rollout that is draining a replica ends when that
     /// process has stopped.
     pub fn heal_all(&mut self, simulation: &mut Simulation) {
+        self.heal_all_except(simulation, &[]);
+    }
+
+    /// As [`Self::heal_all`], but lets the faults with these ids go on to their own ends.
+    pub fn heal_all_except(&mut self, simulation: &mut Simulation, spared: &[String]) {
         self.collect_triggers(simulation);
         simulation.stop_looking_out();
-        self.due.clear();
-        let by_id = |(number, tracked): (usize, &Tracked)| (tracked.fault.id.clone(), number);
-        let faults = self.faults.iter().enumerate();
-        let at_work: BTreeSet<_> =
-            faults.filter(|(_, tracked)| tracked.is_at_work() && !tracked.fault.is_permanent).map(by_id).gather();
+        self.due.values_mut().for_each(|due| due.retain(|(_, id, _)| spared.contains(id)));
+
+        let mut at_work = BTreeSet::new();
+        for (number, tracked) in self.faults.iter().enumerate() {
+            if tracked.is_at_work() && !tracked.fault.is_permanent && !spared.contains(&tracked.fault.id) {
+                at_work.insert((tracked.fault.id.clone(), number));
+            }
+        }
         at_work.into_iter().for_each(|(_, number)| self.end(simulation, number));
     }
 
@@ -517,6 +531,7 @@ impl Tracked {
             stream,
             lookout: None,
             reaction: None,
+            aim: None,
             hit,
             found: Found::new(),
             ended: None,

@@ -1,8 +1,8 @@
-//! Changes to a plan during the run: a different start of a fault, or a delayed message.
+//! Changes to a plan during the run: a different start of a fault, a further fault, or a delayed message.
 //!
 //! [`Injector::resolved`] has the changed plan, which replays to the same run.
 
-use partita_host::{Delivery, MessageDeed, MessageFault, NodeId, Simulation};
+use partita_host::{Delivery, FaultId, MessageDeed, MessageFault, NodeId, Sign, Simulation, class};
 use partita_kernel::{Span, Streams, Time};
 
 use super::injector::{CHOICES, Hit, Injector, Tracked};
@@ -51,6 +51,10 @@ impl Injector {
         &self.faults[number].fault.id
     }
 
+    pub fn host_id(&self, number: usize) -> FaultId {
+        self.faults[number].fault.host_id()
+    }
+
     /// The start of a fault, if it has no trigger.
     pub fn start_of(&self, number: usize) -> Option<Time> {
         self.faults[number].fault.start.instant()
@@ -83,6 +87,40 @@ impl Injector {
         }
         let class = tracked.class();
         self.request_token(simulation, class, at, number);
+    }
+
+    /// Lets a fault start just after an event at its target, instead of at its instant. The event may come earlier by `lead`, or later
+    /// until `until`. Call it before [`Self::schedule`].
+    pub fn aim(&mut self, id: &str, sign: Sign, lead: Span, until: Time) {
+        if let Some(tracked) = self.faults.iter_mut().find(|tracked| tracked.fault.id == id)
+            && let Some(planned) = tracked.fault.start.instant()
+        {
+            let from = Time::from_nanos(planned.as_nanos().saturating_sub(lead.as_nanos()));
+            tracked.aim = Some((sign, from..until));
+        }
+    }
+
+    /// Adds a fault with a new id, and with a start that has not passed. Returns its number.
+    pub fn add(&mut self, simulation: &mut Simulation, fault: Fault) -> usize {
+        let at = fault.start.instant().expect("an added fault has no trigger");
+        assert!(at > simulation.now() && self.faults.iter().all(|tracked| tracked.fault.id != fault.id));
+        simulation.name_fault(fault.host_id(), &fault.id);
+
+        let stream =
+            Streams::new(self.seed).open(CHOICES, &fault.id).expect("the first stream has none to clash with");
+        let tracked = Tracked::new(fault, stream, None);
+        let class = tracked.class();
+        self.faults.push(tracked);
+        self.request_token(simulation, class, at, self.faults.len() - 1);
+        self.faults.len() - 1
+    }
+
+    /// Gives a fault its length, after it has started without one.
+    pub fn end_at(&mut self, simulation: &mut Simulation, number: usize, end: Time) {
+        let tracked = &mut self.faults[number];
+        assert!(tracked.hit.is_some() && tracked.fault.lasts.is_none() && end > simulation.now());
+        tracked.fault.lasts = tracked.fault.start.instant().map(|start| end.since(start));
+        self.request_token(simulation, class::FAULT_END, end, number);
     }
 
     /// Delays the next message to arrive, by a fault of that message.

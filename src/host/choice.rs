@@ -37,6 +37,11 @@ impl Simulation {
         if self.core.ended.is_some() { None } else { self.core.agenda.peek_time() }
     }
 
+    /// Whether the next step ends the run, because of something that has already happened.
+    pub const fn has_ended(&self) -> bool {
+        self.core.ended.is_some()
+    }
+
     /// Returns the nodes with a known event at an instant, in ascending order.
     pub fn active_at(&mut self, instant: Time) -> Vec<NodeId> {
         let mut events = Vec::new();

@@ -80,6 +80,12 @@ impl Span {
         self.0
     }
 
+    /// Returns the span without its fraction of a second.
+    #[must_use]
+    pub const fn whole_seconds(self) -> Self {
+        Self::from_secs(self.0 / 1_000_000_000)
+    }
+
     /// Whether this is no time at all.
     #[inline]
     #[must_use]

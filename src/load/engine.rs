@@ -1,5 +1,6 @@
 //! All clients of a run, driven by a simulation.
 
+mod on_demand;
 mod pacing;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,6 +13,7 @@ use partita_host::{
 };
 use partita_kernel::{Gather, Sampler, Span, Streams, Time, stable_hash};
 
+pub use self::on_demand::Wanted;
 use self::pacing::WaitingRetries;
 use super::client::{Client, Reaction};
 use super::operations::MOST_CLIENTS;

@@ -24,7 +24,7 @@ mod transactions;
 
 pub use arrivals::{Arrivals, Rate, Spacing};
 pub use custom::{CustomOperation, RequestBody};
-pub use engine::Load;
+pub use engine::{Load, Wanted};
 pub use history::{History, Operation, Outcome};
 pub use keys::Keys;
 pub use operations::{Mix, MixEntry, OperationKind};

@@ -38,6 +38,8 @@ pub(super) enum OperationSource {
         draws: Stream,
         choices: RequestGenerator,
     },
+    /// An open loop without arrivals of its own.
+    OnDemand(RequestGenerator),
     /// It ends after `limit` operations.
     ClosedLoop {
         think: Sampler,
@@ -168,6 +170,18 @@ impl OperationSource {
         }
     }
 
+    /// Ends the arrivals of an open load.
+    pub(super) fn stop_arrivals(&mut self) {
+        if let Self::Open { choices, .. } = self {
+            *self = Self::OnDemand(choices.clone());
+        }
+    }
+
+    pub(super) fn on_demand(&mut self, at: Time) -> Option<Planned> {
+        let Self::OnDemand(choices) = self else { return None };
+        Some(choices.next(at, None))
+    }
+
     /// Whether its requests are drawn, so that what a compare-and-set expects has to be filled in.
     pub(super) const fn is_generated(&self) -> bool {
         !matches!(self, Self::Script(_))
@@ -196,7 +210,7 @@ impl OperationSource {
     pub(super) fn after_arrival(&mut self) -> Option<Planned> {
         match self {
             Self::Open { instants, draws, choices } => Some(choices.next(instants.next(draws), None)),
-            Self::ClosedLoop { .. } => None,
+            Self::ClosedLoop { .. } | Self::OnDemand(_) => None,
             Self::Script(operations) => operations.next().map(|listed| {
                 let ScriptedOperation { number, session, at, request, answers, asks } = listed;
                 Planned { number, at, session, request, endpoint: None, answers, asks }
@@ -210,7 +224,7 @@ impl OperationSource {
             Self::ClosedLoop { think, start, limit, draws, choices, .. } => {
                 (choices.made < *limit).then(|| choices.next(now.max(*start) + think.sample(draws), Some(session)))
             }
-            Self::Open { .. } | Self::Script(_) => None,
+            Self::Open { .. } | Self::OnDemand(_) | Self::Script(_) => None,
         }
     }
 }

@@ -7,12 +7,13 @@ use std::sync::{Arc, Mutex};
 use partita_host::{End, NodeId, SegmentContent, WALL_EPOCH_NANOS};
 use partita_kernel::{Span, Time, stable_hash};
 use partita_tcp::names::{KnownService, address_of};
-use partita_tracer::Tracer;
 use partita_tracer::protocol::{Clocks, Command, Exit};
+use partita_tracer::{Tracer, TracerError};
 
 use crate::client::{Conversation, SetKeys};
 use crate::log::Source;
-use crate::machine::{Event, Machine, Replica, Trouble, describe_exit};
+use crate::machine::{Event, Machine, Replica, describe_exit};
+use crate::sites::Sites;
 use crate::sockets::{Sockets, visible_ip};
 
 /// The boot, and each setup, may take this long.
@@ -48,8 +49,14 @@ impl Names {
 }
 
 /// Starts a tracer with one idle machine for each replica.
-pub(crate) fn start_machines(replicas: &[Replica], names: &Names, seed: u64) -> Result<Vec<Machine>, String> {
-    let mut tracer = Tracer::start().map_err(|error| format!("the tracer cannot be started: {error}"))?;
+pub(crate) fn start_machines(
+    replicas: &[Replica],
+    names: &Names,
+    seed: u64,
+    cancelled: Option<&'static AtomicBool>,
+) -> Result<Vec<Machine>, TracerError> {
+    let mut tracer = Tracer::start(cancelled)
+        .map_err(|error| TracerError::Failed(format!("the tracer cannot be started: {error}")))?;
     let programs = replicas[0].service.folder.absolute.as_os_str().as_bytes().to_vec();
     tracer.ask(&Command::Prepare { programs: programs.into(), hosts: names.hosts() })?;
 
@@ -98,7 +105,7 @@ impl PerfectNetwork<'_> {
             for (index, machine) in self.machines.iter_mut().enumerate() {
                 machine.set_time(self.now);
                 machine.sockets.stack.expire();
-                let own = machine.advance(clocks).map_err(|trouble| trouble.into_end(machine.replica.node))?;
+                let own = machine.advance(clocks)?;
                 events.extend(own.into_iter().map(|event| (index, event)));
             }
 
@@ -171,6 +178,7 @@ pub(crate) fn boot(machines: &mut [Machine], cancelled: Option<&'static AtomicBo
     let length = network.now.since(Time::ZERO);
     for machine in machines {
         machine.boot = length;
+        machine.sites = Some(Sites::default());
         if result.is_err() {
             machine.finish_lines();
         }
@@ -212,7 +220,7 @@ fn await_servers(network: &mut PerfectNetwork<'_>) -> Result<(), End> {
                 Event::Ended(Source::Ready, exit) if !is_broken_script(&exit) => {
                     stages[index] = Stage::Starting(network.now + READY_INTERVAL);
                 }
-                other => return Err(failed_start(machine, other).into_end(machine.replica.node)),
+                other => return Err(failed_start(machine, other)),
             }
         }
     }
@@ -253,7 +261,7 @@ fn startable(machines: &[Machine], stages: &[Stage]) -> Vec<usize> {
     if is_stuck { waiting.collect() } else { unblocked }
 }
 
-fn failed_start(machine: &Machine, event: Event) -> Trouble {
+fn failed_start(machine: &Machine, event: Event) -> End {
     let (source, cause) = match event {
         Event::Ended(Source::Client, exit) => return machine.client_has_ended(&exit),
         Event::Ended(Source::Run, Exit::Code(0)) => {
@@ -261,12 +269,11 @@ fn failed_start(machine: &Machine, event: Event) -> Trouble {
         }
         Event::Ended(source, exit) => (source, format!("its `{}` {}", source.name(), describe_exit(&exit))),
         Event::FatalSignal { signal, command } => (Source::Run, format!("`{command}` died of {signal}")),
-        Event::Answer(..) => unreachable!("nothing is asked during the boot"),
+        Event::Answer(..) | Event::ReachedSite(_) | Event::DiskFaultHit(_) => {
+            unreachable!("the boot has no requests, crash points or faults")
+        }
     };
-    Trouble {
-        summary: Some("did not start"),
-        explanation: format!("did not start: {cause}. {}", machine.log.quote(source)),
-    }
+    machine.trouble(Some("did not start"), format!("did not start: {cause}. {}", machine.log.quote(source)))
 }
 
 fn never_ready(machine: &mut Machine) -> End {
@@ -276,5 +283,5 @@ fn never_ready(machine: &mut Machine) -> End {
         machine.log.quote(Source::Ready),
         machine.log.quote(Source::Run)
     );
-    Trouble { summary: Some("never became ready"), explanation }.into_end(machine.replica.node)
+    machine.trouble(Some("never became ready"), explanation)
 }

@@ -1,12 +1,13 @@
 //! All machines of one run: their start, their checks at the end, and their records.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
-use partita_host::{End, Simulation, Step};
-use partita_kernel::Span;
-use partita_store::{BootRequest, ExternalRecords, ExternalRun, ScriptResult, ScriptRun};
+use partita_host::{End, NodeId, Simulation, Step};
+use partita_kernel::{Span, Time, stable_hash};
+use partita_store::{BootRequest, CrashPoint, ExternalRecords, ExternalRun, ProcessExit, ScriptResult};
 use partita_tcp::names::{KnownService, RECONNECT_AFTER};
+use partita_tracer::TracerError;
 use partita_tracer::protocol::{Command, DATA_FOLDER, Exit, PROGRAMS_FOLDER};
 
 use crate::boot::{Names, boot, start_machines};
@@ -36,18 +37,18 @@ pub(crate) fn start(
     services: &[(&str, Arc<Service>)],
     request: &BootRequest<'_>,
     simulation: &mut Simulation,
-) -> Result<Cluster, String> {
+) -> Result<Cluster, TracerError> {
     let names = names_of(simulation);
     let replicas: Vec<_> =
         services.iter().flat_map(|(name, service)| replicas_of(name, service, simulation)).collect();
     if replicas.len() > MOST_MACHINES {
-        return Err(format!(
+        return Err(TracerError::Failed(format!(
             "a run may have {MOST_MACHINES} replicas with real processes, but this one has {}",
             replicas.len()
-        ));
+        )));
     }
 
-    let mut machines = start_machines(&replicas, &names, request.seed)?;
+    let mut machines = start_machines(&replicas, &names, request.seed, request.cancelled)?;
     let failure = match fill_data_folders(&mut machines, &names, request)? {
         None => boot(&mut machines, request.cancelled).err(),
         failure => failure,
@@ -58,10 +59,7 @@ pub(crate) fn start(
 
     let mut cluster = Cluster { folder: Arc::clone(&services[0].1.folder), machines: Vec::new() };
     for machine in machines {
-        // The files of the first start, such as a generated configuration, are not what a loss of power should test.
         let node = machine.replica.node;
-        machine.tell_tracer(&Command::Sync { machine: node.0 })?;
-
         let endpoints = request.endpoints.iter().map(ToString::to_string).collect();
         let hosted = Arc::new(HostedMachine { machine: Mutex::new(machine), endpoints });
         simulation.install_tcp_stack(node, hosted.clone());
@@ -113,7 +111,7 @@ fn fill_data_folders(
     machines: &mut [Machine],
     names: &Names,
     request: &BootRequest<'_>,
-) -> Result<Option<End>, String> {
+) -> Result<Option<End>, TracerError> {
     for machine in machines.iter_mut().filter(|machine| machine.replica.service.program.has_setup) {
         let setup = machine.replica.service.folder.setups.get(&machine.replica, names, request.cancelled)?;
         machine.log = setup.log.clone();
@@ -130,14 +128,42 @@ fn fill_data_folders(
     Ok(None)
 }
 
+/// The state of a check after a step of the simulation.
+enum CheckState {
+    /// The present step of time has further events.
+    Running,
+    /// The present step of time is over.
+    Waiting,
+    Succeeded,
+    Failed(Exit),
+    TimedOut,
+    /// A machine has done something that cannot be simulated.
+    Unsupported {
+        node: NodeId,
+        explanation: String,
+    },
+    /// Its machine or the run has ended.
+    CutShort,
+}
+
+impl CheckState {
+    fn after(step: Option<Step>, machine: &mut Machine, is_overdue: bool) -> Self {
+        match (machine.check_exit.take(), step) {
+            (Some(Exit::Code(0)), _) => Self::Succeeded,
+            (Some(exit), _) => Self::Failed(exit),
+            (None, None | Some(Step::Ended(End::Quiet))) if is_overdue => Self::TimedOut,
+            (None, None | Some(Step::Ended(End::Quiet))) if machine.is_checking() => Self::Waiting,
+            (None, Some(Step::Ended(End::Unsupported { node, explanation, .. }))) => {
+                Self::Unsupported { node, explanation }
+            }
+            (None, None | Some(Step::Ended(_))) => Self::CutShort,
+            (None, Some(_)) => Self::Running,
+        }
+    }
+}
+
 fn run_check(hosted: &HostedMachine, name: &str, simulation: &mut Simulation) -> ScriptResult {
-    let node = {
-        let mut machine = lock(&hosted.machine);
-        machine.violations.clear();
-        machine.check_exit = None;
-        machine.start_script(Source::Check, &format!("checks/{name}"));
-        machine.replica.node
-    };
+    let node = lock(&hosted.machine).start_check(name);
     simulation.wake_sockets(node);
 
     let deadline = simulation.now() + LONGEST_CHECK;
@@ -145,29 +171,24 @@ fn run_check(hosted: &HostedMachine, name: &str, simulation: &mut Simulation) ->
     loop {
         let step = simulation.run_until(until);
         let mut machine = lock(&hosted.machine);
-        let failure = match (machine.check_exit.take(), &step) {
-            (Some(Exit::Code(0)), _) => {
-                let quoted: Vec<_> = machine.violations.iter().map(|line| format!("| {line}")).collect();
-                return ScriptResult::Finished(quoted.join("\n"));
-            }
-            (Some(exit), _) => format!("{}. A check prints violations and exits with 0", describe_exit(&exit)),
-            (None, Some(Step::Ended(End::Unsupported { node, explanation, .. }))) => {
-                return ScriptResult::Failed(format!(
-                    "did not end, because {} {explanation}",
-                    simulation.name(*node)
-                ));
-            }
-            (None, Some(Step::Ended(End::Quiet)) | None) if until >= deadline => {
-                format!("did not end within {LONGEST_CHECK} of simulated time")
-            }
-            (None, Some(Step::Ended(End::Quiet)) | None) if machine.is_running => {
+        let failure = match CheckState::after(step, &mut machine, until >= deadline) {
+            CheckState::Running => continue,
+            CheckState::Waiting => {
                 until += CHECK_STEP;
                 continue;
             }
-            (None, Some(Step::Ended(_)) | None) => {
-                "was cut short, because its machine or the run has ended".to_owned()
+            CheckState::Succeeded => {
+                let quoted: Vec<_> = machine.violations.iter().map(|line| format!("| {line}")).collect();
+                return ScriptResult::Finished(quoted.join("\n"));
             }
-            (None, Some(_)) => continue,
+            CheckState::Unsupported { node, explanation } => {
+                return ScriptResult::Failed(format!("did not end, because {} {explanation}", simulation.name(node)));
+            }
+            CheckState::Failed(exit) => {
+                format!("{}. A check prints violations and exits with 0", describe_exit(&exit))
+            }
+            CheckState::TimedOut => format!("did not end within {LONGEST_CHECK} of simulated time"),
+            CheckState::CutShort => "was cut short, because its machine or the run has ended".to_owned(),
         };
         machine.finish_lines();
         return ScriptResult::Failed(format!("{failure}. {}", machine.log.quote(Source::Check)));
@@ -175,34 +196,68 @@ fn run_check(hosted: &HostedMachine, name: &str, simulation: &mut Simulation) ->
 }
 
 impl ExternalRun for Cluster {
-    fn run_script(&self, service: &str, name: &str, simulation: &mut Simulation) -> ScriptRun {
-        let mut replicas = Vec::new();
+    fn run_script(&self, service: &str, name: &str, simulation: &mut Simulation) -> Vec<(NodeId, ScriptResult)> {
+        let mut results = Vec::new();
         for hosted in &self.machines {
             let machine = lock(&hosted.machine);
             let node = machine.replica.node;
-            let is_wanted = machine.replica.service_name == service && machine.is_running;
+            let is_wanted = machine.replica.service_name == service && machine.is_running();
             drop(machine);
             if is_wanted {
-                replicas.push((node, run_check(hosted, name, simulation)));
+                results.push((node, run_check(hosted, name, simulation)));
             }
         }
-        ScriptRun { service: service.to_owned(), name: name.to_owned(), replicas }
+        results
+    }
+
+    fn exits(&self) -> Vec<ProcessExit> {
+        let mut exits: Vec<_> = self.machines.iter().flat_map(|hosted| lock(&hosted.machine).exits.clone()).collect();
+        exits.sort_by_key(|exit| exit.at);
+        exits
+    }
+
+    fn running_since(&self, node: NodeId) -> Option<Time> {
+        let mut machines = self.machines.iter().map(|hosted| lock(&hosted.machine));
+        machines.find(|machine| machine.replica.node == node)?.running_since()
+    }
+
+    fn system_calls(&self) -> u64 {
+        self.machines.iter().map(|hosted| lock(&hosted.machine).system_calls).sum()
+    }
+
+    fn boot_length(&self) -> Span {
+        lock(&self.machines[0].machine).boot
+    }
+
+    fn crash_points(&self, node: NodeId, skipped: usize) -> Vec<CrashPoint> {
+        let mut machines = self.machines.iter().map(|hosted| lock(&hosted.machine));
+        let machine = machines.find(|machine| machine.replica.node == node);
+        let points = machine.as_ref().and_then(|machine| machine.sites.as_ref()?.points.get(skipped..));
+        points.unwrap_or_default().to_vec()
     }
 
     fn take_records(&self) -> ExternalRecords {
+        let system_calls = self.system_calls();
         let mut logs = Vec::new();
         let mut lines = Vec::new();
         let mut executables = BTreeSet::new();
+        let mut host_files = BTreeMap::new();
         for hosted in &self.machines {
             let mut machine = lock(&hosted.machine);
             machine.finish_lines();
             lines.extend(machine.log.news(machine.replica.node, machine.boot));
             logs.push((machine.replica.name.clone(), std::mem::take(&mut machine.log).to_text(machine.boot)));
             executables.append(&mut machine.executables);
+            for (path, status) in std::mem::take(&mut machine.host_files) {
+                let hash: &mut u64 = host_files.entry(path).or_default();
+                *hash = stable_hash(&(*hash, status));
+            }
         }
         ExternalRecords {
             logs,
             lines,
+            host_files,
+            system_calls,
             environment: self.folder.fingerprints.describe(&self.folder.absolute, &executables),
         }
     }

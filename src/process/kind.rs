@@ -166,7 +166,7 @@ impl ExternalService for ProcessKind {
             let Self(service) = kind.downcast_ref().expect("there is one external kind");
             services.push((name, Arc::clone(service)));
         }
-        Ok(Arc::new(cluster::start(&services, request, simulation)?))
+        Ok(Arc::new(cluster::start(&services, request, simulation).map_err(|error| error.to_string())?))
     }
 
     fn refuses_script(&self, name: &str) -> Option<String> {

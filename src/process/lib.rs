@@ -16,6 +16,7 @@ mod machine;
 mod node;
 mod power;
 mod setup;
+mod sites;
 mod sockets;
 
 use std::path::PathBuf;
@@ -55,7 +56,7 @@ impl Processes {
         Self { folder: Arc::new(ProgramsFolder::new(folder.into())) }
     }
 
-    /// Adds the kind `process` and the expectation `script` to a registry.
+    /// Adds the kind `process` and the expectations `script` and `exits` to a registry.
     #[must_use]
     pub fn register(self, registry: Registry) -> Registry {
         let doc = "Unmodified Linux programs, which the scripts in a folder start.";

@@ -17,6 +17,9 @@ const LINE_BYTES: usize = 64;
 const QUOTED_LINES: usize = 10;
 const QUOTED_CHARACTERS: usize = 300;
 
+/// The cause of an exit is looked for in this many lines.
+const LONGEST_STACK_TRACE: usize = 50;
+
 /// A line is no news if its node has printed one of the same form within this time.
 const REPEAT_INTERVAL: Span = Span::from_secs(5);
 const MOST_NEWS: usize = 2_000;
@@ -32,7 +35,7 @@ pub(crate) enum Source {
     /// A request to the client, or its answer.
     Exchange,
     Partita,
-    /// The files that a loss of power has changed or spared.
+    /// The site of a crash, the files that it has changed, and the effects of other faults of the disk.
     Disk,
 }
 
@@ -102,18 +105,30 @@ impl Log {
         }
     }
 
+    /// Returns the last line of a script that names an error, or else its last line. A stack trace may come before or after that line.
+    pub(crate) fn last_error(&self, source: Source) -> Option<String> {
+        let lines = self.last_lines(source, LONGEST_STACK_TRACE);
+        let names_error = |line: &&String| {
+            let is_frame = line.starts_with(char::is_whitespace);
+            !is_frame
+                && ["error", "exception", "fatal", "panic"].iter().any(|word| line.to_lowercase().contains(word))
+        };
+        lines.iter().rfind(names_error).or(lines.last()).cloned()
+    }
+
+    fn last_lines(&self, source: Source, count: usize) -> Vec<String> {
+        let own = self.lines.iter().filter(|line| line.source == source && !line.text.trim().is_empty());
+        let mut last: Vec<_> = own.rev().map(|line| line.text.as_str()).take(100 * count).collect();
+        last.dedup();
+        last.into_iter().take(count).rev().map(shortened).collect()
+    }
+
     /// Returns a sentence with the last lines of one script.
     pub(crate) fn quote(&self, source: Source) -> String {
-        let own = self.lines.iter().filter(|line| line.source == source && !line.text.trim().is_empty());
-        let mut last: Vec<_> = own.rev().map(|line| line.text.as_str()).take(100 * QUOTED_LINES).collect();
-        last.dedup();
-        last.truncate(QUOTED_LINES);
-
-        if last.is_empty() {
-            return format!("`{}` has printed nothing.", source.name());
+        match self.last_lines(source, QUOTED_LINES).as_slice() {
+            [] => format!("`{}` has printed nothing.", source.name()),
+            lines => format!("The last lines of `{}` are:\n| {}", source.name(), lines.join("\n| ")),
         }
-        let quoted: String = last.iter().rev().map(|line| format!("\n| {}", shortened(line))).collect();
-        format!("The last lines of `{}` are:{quoted}", source.name())
     }
 
     /// Returns the lines after the boot that may matter to a story.

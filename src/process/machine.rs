@@ -6,17 +6,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
-use partita_host::{NodeId, Reply, RequestId};
+use partita_host::{End, FaultId, NodeId, Reply, RequestId};
 use partita_kernel::{Span, Time, stable_hash};
-use partita_store::Tolerance;
-use partita_tracer::Tracer;
-use partita_tracer::protocol::{Clocks, Command, Exit, Input, JobId, Output, PROGRAMS_FOLDER, Response, Slice};
+use partita_store::{ProcessExit, Tolerance};
+use partita_tracer::protocol::{
+    Clocks, Command, DiskError, Exit, Input, JobId, Output, PROGRAMS_FOLDER, Response, Slice,
+};
+use partita_tracer::{Tracer, TracerError};
 
 use crate::client::{Conversation, Question};
 use crate::folder::{Program, ProgramsFolder};
 use crate::lock;
 use crate::log::{Log, Source, printable, shortened};
 use crate::setup::Setup;
+use crate::sites::{Outlet, Sites};
 use crate::sockets::Sockets;
 
 /// The monotonic time at the start of the boot. Some programs take a time near zero for "never".
@@ -57,14 +60,8 @@ pub(crate) enum Event {
     Answer(RequestId, Reply),
     Ended(Source, Exit),
     FatalSignal { signal: String, command: String },
-}
-
-/// The reason why a machine cannot go on. Both texts follow its name.
-#[derive(Clone, Debug)]
-pub(crate) struct Trouble {
-    /// Without a summary, its code cannot be simulated.
-    pub(crate) summary: Option<&'static str>,
-    pub(crate) explanation: String,
+    ReachedSite(Arc<str>),
+    DiskFaultHit(FaultId),
 }
 
 #[derive(Debug)]
@@ -91,8 +88,18 @@ pub(crate) struct Machine {
     /// The length of the boot, once it is over. The machine's clocks and its stack stay ahead of the host's by that much.
     pub(crate) boot: Span,
     pub(crate) executables: BTreeSet<String>,
+    pub(crate) host_files: Vec<(String, u64)>,
     pub(crate) setup: Option<Arc<Setup>>,
-    pub(crate) is_running: bool,
+    /// The time at which its server has started, on the clock of its stack; `None` while it has none.
+    started: Option<Time>,
+    pub(crate) exits: Vec<ProcessExit>,
+    /// Whether the next kill only clears up after an exit.
+    pub(crate) has_exited: bool,
+    pub(crate) system_calls: u64,
+    /// The crash points, once the boot is over.
+    pub(crate) sites: Option<Sites>,
+    /// The errors that faults of the disk have given the present processes. After one, they may give up on purpose.
+    pub(crate) disk_errors: BTreeSet<DiskError>,
     /// The lines that the latest check has printed, and its exit once it has ended.
     pub(crate) violations: Vec<String>,
     pub(crate) check_exit: Option<Exit>,
@@ -100,7 +107,7 @@ pub(crate) struct Machine {
     conversation: Conversation,
     jobs: BTreeMap<JobId, Job>,
     started_jobs: JobId,
-    inputs: Vec<Input>,
+    pub(crate) inputs: Vec<Input>,
     /// The latest slice. Its outputs are taken at its end.
     slice: Slice,
     /// A hash of all outputs so far.
@@ -130,8 +137,14 @@ impl Machine {
             log: Log::default(),
             boot: Span::ZERO,
             executables: BTreeSet::new(),
+            host_files: Vec::new(),
             setup: None,
-            is_running: false,
+            started: None,
+            exits: Vec::new(),
+            has_exited: false,
+            system_calls: 0,
+            sites: None,
+            disk_errors: BTreeSet::new(),
             violations: Vec::new(),
             check_exit: None,
             tracer,
@@ -144,12 +157,56 @@ impl Machine {
         }
     }
 
-    pub(crate) fn tell_tracer(&self, command: &Command) -> Result<Response, String> {
+    pub(crate) fn tell_tracer(&self, command: &Command) -> Result<Response, TracerError> {
         lock(&self.tracer).ask(command)
     }
 
     pub(crate) const fn set_time(&mut self, now: Time) {
         self.sockets.stack.now = Time::from_nanos(now.as_nanos() + self.boot.as_nanos());
+    }
+
+    /// Turns a time of the stack into one of the host. The boot counts as time zero.
+    const fn host_time(&self, at: Time) -> Time {
+        Time::from_nanos(at.as_nanos().saturating_sub(self.boot.as_nanos()))
+    }
+
+    pub(crate) const fn is_running(&self) -> bool {
+        self.started.is_some()
+    }
+
+    pub(crate) fn running_since(&self) -> Option<Time> {
+        self.started.map(|at| self.host_time(at))
+    }
+
+    /// Returns the end of a run in which this machine cannot go on. Both texts follow its name. Without a summary, its code cannot be
+    /// simulated.
+    pub(crate) fn trouble(&self, summary: Option<&'static str>, explanation: String) -> End {
+        End::unsupported(self.replica.node, summary, explanation)
+    }
+
+    /// Ends the run when the machine is next advanced, because of an action that cannot be simulated.
+    pub(crate) fn refuse(&mut self, action: String) {
+        self.slice.refusal = Some(action);
+    }
+
+    /// Returns whether the machine has to run because of a step of its wall clock.
+    pub(crate) fn note_clock_step(&mut self) -> bool {
+        if self.slice.watches_wall_clock {
+            self.inputs.push(Input::ClockStep);
+        }
+        self.slice.watches_wall_clock
+    }
+
+    pub(crate) fn note_exit(&mut self, exit: &Exit) {
+        self.exits.push(ProcessExit {
+            node: self.replica.node,
+            started: self.running_since().unwrap_or(Time::ZERO),
+            at: self.host_time(self.sockets.stack.now),
+            how: describe_exit(exit),
+            is_error: *exit != Exit::Code(0),
+            last_lines: self.log.quote(Source::Run),
+            last_error: self.log.last_error(Source::Run),
+        });
     }
 
     pub(crate) fn note(&mut self, source: Source, text: String) {
@@ -168,8 +225,21 @@ impl Machine {
         });
     }
 
+    /// Starts a check in the next slice, and returns the node. An earlier check that has not ended is ignored from now on.
+    pub(crate) fn start_check(&mut self, name: &str) -> NodeId {
+        self.jobs.retain(|_, job| job.source != Source::Check);
+        self.violations.clear();
+        self.check_exit = None;
+        self.start_script(Source::Check, &format!("checks/{name}"));
+        self.replica.node
+    }
+
+    pub(crate) fn is_checking(&self) -> bool {
+        self.jobs.values().any(|job| job.source == Source::Check)
+    }
+
     pub(crate) fn start_server(&mut self) {
-        self.is_running = true;
+        self.started = Some(self.sockets.stack.now);
         self.start_script(Source::Run, "run");
         if self.replica.service.program.has_client {
             self.start_script(Source::Client, "client");
@@ -186,7 +256,7 @@ impl Machine {
     }
 
     /// Takes the outputs of a slice that has ended, and runs the next one if there is a reason to. `clocks` are the host's.
-    pub(crate) fn advance(&mut self, clocks: Clocks) -> Result<Vec<Event>, Trouble> {
+    pub(crate) fn advance(&mut self, clocks: Clocks) -> Result<Vec<Event>, End> {
         let clocks =
             Clocks { monotonic: clocks.monotonic + self.monotonic_lead(), wall: clocks.wall + self.boot.as_nanos() };
         if !self.slice.outputs.is_empty() && clocks.monotonic < self.slice.end {
@@ -200,7 +270,7 @@ impl Machine {
         if let Some(action) = self.slice.refusal.take() {
             self.finish_lines();
             let explanation = format!("cannot go on: {action}. {}", self.log.quote(self.latest_source()));
-            return Err(Trouble { summary: None, explanation });
+            return Err(self.trouble(None, explanation));
         }
 
         self.inputs.extend(self.sockets.take_inputs());
@@ -213,7 +283,7 @@ impl Machine {
     }
 
     fn latest_source(&self) -> Source {
-        if self.is_running { Source::Run } else { Source::Setup }
+        if self.is_running() { Source::Run } else { Source::Setup }
     }
 
     /// Returns the monotonic time of the machine, as far as no fault has changed its clock.
@@ -225,13 +295,17 @@ impl Machine {
         UPTIME.as_nanos() + self.boot.as_nanos()
     }
 
-    fn run_slice(&mut self, clocks: Clocks) -> Result<(), Trouble> {
+    fn run_slice(&mut self, clocks: Clocks) -> Result<(), End> {
         let command = Command::Run { machine: self.replica.node.0, clocks, inputs: std::mem::take(&mut self.inputs) };
         match self.tell_tracer(&command) {
             Ok(Response::Ran(slice)) => self.slice = slice,
             Ok(other) => unreachable!("a run has a slice as its response, and not {other:?}"),
-            Err(reason) => return Err(Trouble { summary: None, explanation: format!("cannot go on: {reason}.") }),
+            Err(TracerError::Cancelled) => return Err(End::Cancelled),
+            Err(TracerError::Failed(reason)) => return Err(self.trouble(None, format!("cannot go on: {reason}."))),
         }
+
+        self.system_calls += self.slice.calls;
+        self.host_files.append(&mut self.slice.host_files);
         if !self.slice.outputs.is_empty() {
             self.checksum = stable_hash(&(self.checksum, &self.slice.outputs));
         }
@@ -250,7 +324,7 @@ impl Machine {
         }
     }
 
-    fn take_output(&mut self, output: Output, events: &mut Vec<Event>) -> Result<(), Trouble> {
+    fn take_output(&mut self, output: Output, events: &mut Vec<Event>) -> Result<(), End> {
         match output {
             Output::Printed { job, is_error, bytes } => self.take_text(job, is_error, &bytes, events)?,
             Output::Executed { path } => _ = self.executables.insert(path),
@@ -268,12 +342,32 @@ impl Machine {
                 }
                 events.push(Event::Ended(source, exit));
             }
-            other => self.sockets.apply(other),
+            Output::CrashPoint { call, previous, nanos } => {
+                let now = self.host_time(self.sockets.stack.now);
+                let end = now + Span::from_nanos(nanos);
+                let site = self.sites.as_mut().map(|sites| sites.note_call(call, previous.as_ref(), now, end));
+                events.extend(site.map(Event::ReachedSite));
+            }
+            Output::DiskFaultHit { fault, error } => {
+                error.into_iter().for_each(|error| self.note_disk_error(error));
+                events.push(Event::DiskFaultHit(FaultId(fault)));
+            }
+            other => {
+                if self.sockets.sends_to_other_machine(&other) {
+                    events.extend(self.note_output(Outlet::Send));
+                }
+                self.sockets.apply(other);
+            }
         }
         Ok(())
     }
 
-    fn take_text(&mut self, id: JobId, is_error: bool, bytes: &[u8], events: &mut Vec<Event>) -> Result<(), Trouble> {
+    fn note_output(&mut self, outlet: Outlet) -> Option<Event> {
+        let now = self.host_time(self.sockets.stack.now);
+        self.sites.as_mut()?.note_output(outlet, now).map(Event::ReachedSite)
+    }
+
+    fn take_text(&mut self, id: JobId, is_error: bool, bytes: &[u8], events: &mut Vec<Event>) -> Result<(), End> {
         for piece in bytes.split_inclusive(|&byte| byte == b'\n') {
             let Some(job) = self.jobs.get_mut(&id) else { return Ok(()) };
             let is_answer = job.source == Source::Client && !is_error;
@@ -289,6 +383,7 @@ impl Machine {
                 self.take_line(source, is_error, &line);
             } else if !line.trim_ascii().is_empty() {
                 events.push(self.take_answer(line.trim_ascii())?);
+                events.extend(self.note_output(Outlet::Answer));
             }
         }
         Ok(())
@@ -303,7 +398,7 @@ impl Machine {
         self.note(source, text);
     }
 
-    fn take_answer(&mut self, line: &[u8]) -> Result<Event, Trouble> {
+    fn take_answer(&mut self, line: &[u8]) -> Result<Event, End> {
         let text = printable(line);
         self.note(Source::Exchange, format!("< {text}"));
         match self.conversation.read_answer(line) {
@@ -314,7 +409,7 @@ impl Machine {
                     shortened(&text),
                     self.log.quote(Source::Client)
                 );
-                Err(Trouble { summary: Some("has a client that printed a malformed line"), explanation })
+                Err(self.trouble(Some("has a client that printed a malformed line"), explanation))
             }
         }
     }
@@ -334,29 +429,38 @@ impl Machine {
         Vec::from_iter(self.jobs.keys().copied()).into_iter().for_each(|job| self.finish_lines_of(job));
     }
 
-    pub(crate) fn client_has_ended(&self, exit: &Exit) -> Trouble {
+    pub(crate) fn client_has_ended(&self, exit: &Exit) -> End {
         let explanation = format!(
             "lost its `client`, which {}. A client starts together with its server, and has to outlive all errors. {}",
             describe_exit(exit),
             self.log.quote(Source::Client)
         );
-        Trouble { summary: Some("has a client that ended"), explanation }
+        self.trouble(Some("has a client that ended"), explanation)
     }
 
     /// Kills all processes. The kernel still sends what they have written, unless the machine is silent.
     pub(crate) fn kill(&mut self, is_silent: bool) {
-        for output in std::mem::take(&mut self.slice).outputs {
+        let Slice { outputs, refusal, .. } = std::mem::take(&mut self.slice);
+        self.slice.refusal = refusal;
+        for output in outputs {
             // An answer that nobody takes is lost with its client.
             _ = self.take_output(output, &mut Vec::new());
         }
         self.finish_lines();
         self.sockets.close_all(is_silent);
 
+        let now = self.host_time(self.sockets.stack.now);
+        let site = self.sites.as_mut().and_then(|sites| sites.note_kill(now));
+        if let (Some(site), false) = (site, std::mem::take(&mut self.has_exited)) {
+            self.note(Source::Disk, format!("the crash comes {site}"));
+        }
+
         // A tracer that has failed says so again at the next slice.
-        _ = self.tell_tracer(&Command::Kill { machine: self.replica.node.0 });
+        _ = self.tell_tracer(&Command::Kill { machine: self.replica.node.0, is_silent });
         self.conversation.forget_open_requests();
         self.jobs.clear();
-        self.inputs.clear();
-        self.is_running = false;
+        self.inputs.retain(|input| matches!(input, Input::DiskFaults(_)));
+        self.disk_errors.clear();
+        self.started = None;
     }
 }

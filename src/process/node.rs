@@ -4,8 +4,8 @@ use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 
 use partita_host::{
-    Context, CrashKeeps, CrashLoss, Directory, End, EndpointId, FutileSegment, NoClone, Node, NodeId, NotDone, Reply,
-    Request, RequestId, Segment, TcpStack,
+    Context, CrashKeeps, CrashLoss, Directory, DiskFault, End, EndpointId, FaultId, FutileSegment, NoClone, Node,
+    NodeId, NotDone, Reply, Request, RequestId, Segment, TcpStack,
 };
 use partita_kernel::{Span, Time};
 use partita_tracer::protocol::{Clocks, Exit};
@@ -13,7 +13,7 @@ use partita_tracer::protocol::{Clocks, Exit};
 use crate::client::Question;
 use crate::lock;
 use crate::log::Source;
-use crate::machine::{Event, Machine, Trouble, describe_exit};
+use crate::machine::{Event, Machine, describe_exit};
 use crate::sockets::Sockets;
 
 /// A machine after its boot. It outlives the crashes of its node.
@@ -36,8 +36,7 @@ impl HostedMachine {
 
 impl TcpStack for HostedMachine {
     fn receive(&self, from: NodeId, segment: Segment, now: Time) -> bool {
-        if matches!(segment.content, partita_host::SegmentContent::Datagram { .. }) && !lock(&self.machine).is_running
-        {
+        if segment.is_datagram() && !lock(&self.machine).is_running() {
             return false;
         }
         self.change_sockets(now, |sockets| sockets.receive(from, segment))
@@ -63,17 +62,27 @@ impl TcpStack for HostedMachine {
     fn end_process(&self, is_silent: bool, now: Time) {
         let mut machine = lock(&self.machine);
         machine.set_time(now);
-        let was_running = machine.is_running;
+        let was_running = machine.is_running();
         machine.kill(is_silent);
         if was_running {
             machine.note(Source::Partita, "all processes are killed".to_owned());
         }
     }
 
-    fn crash_files(&self, keeps: CrashKeeps, draws: &mut dyn FnMut() -> u64, now: Time) -> Option<CrashLoss> {
+    fn crash_files(&self, keeps: CrashKeeps, seed: u64, now: Time) -> Option<CrashLoss> {
         let mut machine = lock(&self.machine);
         machine.set_time(now);
-        Some(machine.crash_files(keeps, draws()))
+        Some(machine.crash_files(keeps, seed))
+    }
+
+    fn set_disk_faults(&self, faults: &[(FaultId, DiskFault)]) -> bool {
+        let mut machine = lock(&self.machine);
+        machine.set_disk_faults(faults);
+        machine.is_running()
+    }
+
+    fn note_clock_step(&self) -> bool {
+        lock(&self.machine).note_clock_step()
     }
 
     fn longest_backoff(&self, now: Time) -> Span {
@@ -99,12 +108,6 @@ pub(crate) struct ProcessNode {
     hosted: Option<NoClone<Arc<HostedMachine>>>,
 }
 
-impl Trouble {
-    pub(crate) fn into_end(self, node: NodeId) -> End {
-        End::unsupported(node, self.summary, self.explanation)
-    }
-}
-
 impl ProcessNode {
     /// Changes the machine, lets it run, and passes on whatever it has done.
     fn advance(
@@ -121,8 +124,7 @@ impl ProcessNode {
         let result = machine
             .advance(clocks)
             .and_then(|events| events.into_iter().try_for_each(|it| follow(it, &mut machine, cx)));
-        if let Err(trouble) = result {
-            let end = trouble.into_end(cx.me());
+        if let Err(end) = result {
             return cx.internals().end_run(end);
         }
 
@@ -142,9 +144,23 @@ impl ProcessNode {
     }
 }
 
-fn follow(event: Event, machine: &mut Machine, cx: &mut Context<'_, ProcessNode>) -> Result<(), Trouble> {
+fn follow(event: Event, machine: &mut Machine, cx: &mut Context<'_, ProcessNode>) -> Result<(), End> {
     match event {
         Event::Answer(id, reply) => cx.reply(id, reply),
+        Event::ReachedSite(site) => cx.internals().reach_site(&site),
+        Event::DiskFaultHit(fault) => cx.internals().touch_disk_fault(fault),
+
+        // A sound server may stop at an error of its disk, as PostgreSQL does. That counts as a crash, and so is no finding.
+        Event::FatalSignal { signal, command } if !machine.disk_errors.is_empty() => {
+            machine.note(Source::Disk, format!("after an error of the disk, `{command}` dies of {signal}"));
+        }
+        Event::Ended(source @ (Source::Run | Source::Client), exit) if !machine.disk_errors.is_empty() => {
+            let reason = format!("after an error of the disk, its `{}` {}", source.name(), describe_exit(&exit));
+            cx.exit(&reason);
+            machine.has_exited = true;
+            machine.note(Source::Partita, reason);
+        }
+
         Event::FatalSignal { signal, command } => {
             let end =
                 End::fatal_signal(cx.me(), signal, format!("It ran `{command}`. {}", machine.log.quote(Source::Run)));
@@ -153,11 +169,13 @@ fn follow(event: Event, machine: &mut Machine, cx: &mut Context<'_, ProcessNode>
         Event::Ended(Source::Client, exit) => return Err(machine.client_has_ended(&exit)),
         Event::Ended(Source::Run, exit @ Exit::NotStarted(_)) => {
             let explanation = format!("cannot restart: its `run` {}.", describe_exit(&exit));
-            return Err(Trouble { summary: Some("did not start"), explanation });
+            return Err(machine.trouble(Some("did not start"), explanation));
         }
         Event::Ended(Source::Run, exit) => {
             let reason = format!("its `run` {}", describe_exit(&exit));
             cx.exit(&reason);
+            machine.has_exited = true;
+            machine.note_exit(&exit);
             machine.note(Source::Partita, reason);
         }
         Event::Ended(..) => {}
@@ -178,7 +196,7 @@ impl Node for ProcessNode {
         self.advance(cx, |machine, _, cx| {
             // This puts the bytes of the boot into the digest.
             cx.set_timer(Timer::ProcessOutput { checksum: machine.checksum }, Span::ZERO);
-            if !machine.is_running {
+            if !machine.is_running() {
                 machine.note(Source::Partita, "the machine starts again".to_owned());
                 machine.start_server();
             }

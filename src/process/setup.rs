@@ -8,12 +8,13 @@ use std::sync::{Arc, Mutex};
 
 use partita_host::{End, WALL_EPOCH_NANOS};
 use partita_kernel::{Span, Time};
+use partita_tracer::TracerError;
 use partita_tracer::protocol::{Command, Exit, PackedContent, PackedFile, Response};
 
 use crate::boot::{LONGEST_BOOT, Names, PerfectNetwork, start_machines};
 use crate::lock;
 use crate::log::{Log, Source};
-use crate::machine::{Event, Machine, Replica, Trouble, describe_exit};
+use crate::machine::{Event, Machine, Replica, describe_exit};
 
 /// The cache starts afresh beyond this size, which only a sweep over many settings reaches.
 const MOST_CACHED_BYTES: usize = 1 << 30;
@@ -55,7 +56,7 @@ impl SetupCache {
         replica: &Replica,
         names: &Names,
         cancelled: Option<&'static AtomicBool>,
-    ) -> Result<Arc<Setup>, String> {
+    ) -> Result<Arc<Setup>, TracerError> {
         let program = replica.service.program.name.clone();
         let key = SetupKey { program, environment: replica.environment.clone(), hosts: names.hosts() };
         let mut cache = lock(&self.0);
@@ -74,8 +75,8 @@ impl SetupCache {
     }
 }
 
-fn run_setup(replica: &Replica, names: &Names, cancelled: Option<&'static AtomicBool>) -> Result<Setup, String> {
-    let mut machines = start_machines(std::slice::from_ref(replica), names, 0)?;
+fn run_setup(replica: &Replica, names: &Names, cancelled: Option<&'static AtomicBool>) -> Result<Setup, TracerError> {
+    let mut machines = start_machines(std::slice::from_ref(replica), names, 0, cancelled)?;
     machines[0].start_script(Source::Setup, "setup");
     let result = await_setup(&mut machines, cancelled);
 
@@ -104,5 +105,5 @@ fn await_setup(machines: &mut [Machine], cancelled: Option<&'static AtomicBool>)
     let machine = &mut machines[0];
     machine.finish_lines();
     let explanation = format!("did not start: its `setup` {cause}. {}", machine.log.quote(Source::Setup));
-    Err(Trouble { summary: Some("did not start"), explanation }.into_end(machine.replica.node))
+    Err(machine.trouble(Some("did not start"), explanation))
 }

@@ -5,7 +5,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr, SocketAddrV4};
 
 use partita_host::{NodeId, Payload, Segment, SegmentContent};
 use partita_kernel::Time;
-use partita_tcp::connection::State;
+use partita_tcp::connection::{Connection, State};
 use partita_tcp::names::{KnownService, address_of, private_alias, without_alias};
 use partita_tcp::options::Options;
 use partita_tcp::stack::{EndId, Endpoint, Listener, Stack};
@@ -62,6 +62,8 @@ struct Stream {
     /// The process's calls that take effect after the unsent bytes.
     is_shut_down: bool,
     is_closed: bool,
+    /// Whether the process waits in `close` until the peer has all bytes.
+    lingers: bool,
 }
 
 impl Stream {
@@ -76,6 +78,7 @@ impl Stream {
             has_passed_end: false,
             is_shut_down: false,
             is_closed: false,
+            lingers: false,
         }
     }
 }
@@ -113,13 +116,19 @@ impl Sockets {
     }
 
     pub(crate) fn receive(&mut self, from: NodeId, segment: Segment) {
-        let SegmentContent::Datagram { from_port, to_port, payload } = segment.content else {
-            return self.stack.receive(from, segment);
+        let remote = |port| SocketAddrV4::new(visible_ip(address_of(from)), port);
+        let own = |port| SocketAddrV4::new(visible_ip(address_of(self.stack.names.me)), port);
+        let input = match segment.content {
+            SegmentContent::Datagram { from_port, to_port, payload } => {
+                Input::Datagram { from: remote(from_port), to: own(to_port), bytes: payload.0.to_vec().into() }
+            }
+            SegmentContent::ClosedPort { from_port, to_port } => {
+                Input::Unreachable { from: own(from_port), to: remote(to_port) }
+            }
+            _ => return self.stack.receive(from, segment),
         };
         if self.inputs.len() < MOST_WAITING_DATAGRAMS {
-            let from = SocketAddrV4::new(visible_ip(address_of(from)), from_port);
-            let to = SocketAddrV4::new(visible_ip(address_of(self.stack.names.me)), to_port);
-            self.inputs.push(Input::Datagram { from, to, bytes: payload.0.to_vec().into() });
+            self.inputs.push(input);
         }
     }
 
@@ -131,6 +140,17 @@ impl Sockets {
     ) -> Time {
         self.outgoing_datagrams.drain(..).for_each(|(to, segment)| send(to, segment));
         self.stack.transmit(is_listed, send)
+    }
+
+    pub(crate) fn sends_to_other_machine(&self, output: &Output) -> bool {
+        let peer = match output {
+            Output::Sent { stream, .. } => {
+                self.streams.get(stream).and_then(|it| self.stack.ends.get(&it.end)).map(|end| end.peer)
+            }
+            Output::Datagram { to, .. } => Some(address_in_stack(*to)),
+            _ => None,
+        };
+        peer.is_some_and(|peer| !self.stack.names.is_own(peer.ip()))
     }
 
     /// Performs what a process has done with its sockets.
@@ -165,7 +185,20 @@ impl Sockets {
             Output::HoldBack { stream, is_held } => self.change(stream, |it| it.is_held_by_tracer = is_held),
             Output::Closed { stream, has_unread_bytes } => self.close(stream, has_unread_bytes),
             Output::Datagram { from, to, bytes } => self.send_datagram(from, to, bytes.into_vec()),
-            Output::Printed { .. } | Output::Ended { .. } | Output::FatalSignal { .. } | Output::Executed { .. } => {
+            Output::Unreachable { from, to } => {
+                self.send_packet(
+                    from,
+                    to.port(),
+                    SegmentContent::ClosedPort { from_port: from.port(), to_port: to.port() },
+                );
+            }
+            Output::Lingers { stream } => self.change(stream, |it| it.lingers = true),
+            Output::CrashPoint { .. }
+            | Output::DiskFaultHit { .. }
+            | Output::Printed { .. }
+            | Output::Ended { .. }
+            | Output::FatalSignal { .. }
+            | Output::Executed { .. } => {
                 unreachable!("the machine handles the outputs of jobs")
             }
         }
@@ -216,17 +249,18 @@ impl Sockets {
     }
 
     fn send_datagram(&mut self, from: SocketAddrV4, to: SocketAddrV4, bytes: Vec<u8>) {
-        let names = &self.stack.names;
-        let destination = address_in_stack(to).ip();
-        if names.is_own(destination) {
-            self.inputs.push(Input::Datagram { from, to, bytes: bytes.into() });
-        } else if let Some((_, replicas)) = names.destination(destination) {
-            let content = SegmentContent::Datagram {
-                from_port: from.port(),
-                to_port: to.port(),
-                payload: Payload(bytes.into()),
-            };
-            let replica = replicas[usize::from(from.port()) % replicas.len()];
+        if self.stack.names.is_own(address_in_stack(to).ip()) {
+            return self.inputs.push(Input::Datagram { from, to, bytes: bytes.into() });
+        }
+        let content =
+            SegmentContent::Datagram { from_port: from.port(), to_port: to.port(), payload: Payload(bytes.into()) };
+        self.send_packet(to, from.port(), content);
+    }
+
+    /// Sends a packet without a connection. If the address is that of a service, the own port chooses the replica.
+    fn send_packet(&mut self, to: SocketAddrV4, own_port: u16, content: SegmentContent) {
+        if let Some((_, replicas)) = self.stack.names.destination(address_in_stack(to).ip()) {
+            let replica = replicas[usize::from(own_port) % replicas.len()];
             self.outgoing_datagrams.push((replica, Segment { connection: 0, is_from_server: false, content }));
         }
     }
@@ -257,6 +291,7 @@ impl Sockets {
             let [listener, local, peer] = [listener, known.local, known.peer].map(visible_address);
             self.inputs.push(Input::Incoming { stream, listener, local, peer });
             self.add(stream, Stream::new(end, Phase::Offered, Options::default()));
+            self.changed.insert(stream);
         }
     }
 
@@ -276,8 +311,13 @@ impl Sockets {
 
         let is_full = !stream.unsent.is_empty();
         let aborts = has_unread_bytes || stream.options.resets_on_close();
-        if stream.is_closed && (aborts || !is_full) {
+        let is_sent = stream.is_closed && !is_full;
+        let is_done = is_sent && (!stream.lingers || self.stack.change(stream.end, Connection::await_delivery));
+        if is_done || stream.is_closed && aborts {
             let end = stream.end;
+            if stream.lingers {
+                self.inputs.push(Input::Flushed { stream: id });
+            }
             self.forget(end);
             return self.stack.close(Endpoint::Stream(end), aborts);
         }
@@ -296,6 +336,9 @@ impl Sockets {
         if stream.phase == Phase::Connecting && connection.has_opened() {
             stream.phase = Phase::Open;
             self.inputs.push(Input::Connected { stream: id });
+        }
+        if stream.phase == Phase::Offered && connection.readiness() & libc::EPOLLIN != 0 {
+            self.inputs.push(Input::Readable { stream: id });
         }
         if matches!(stream.phase, Phase::Offered | Phase::Failed) {
             return;

@@ -68,8 +68,9 @@ impl HuntReport<'_> {
 
         lines.push(("tested with", exposure_in_words(exposure, self.scenario.shows_leaders())));
         if self.scenario.has_processes() {
-            let says = "each seed has only three faults, one after the other, so a bug may remain that needs a rare race, several \
-                        faults at once, or an outage of minutes";
+            lines.extend(self.sites_in_words().map(|words| ("crash sites", words)));
+            let says = "a bug may remain that needs a rare race, a race in memory, three faults at once, an outage of minutes, or \
+                        thousands of writes. Syncs, reads and writes of a disk fail only where the file has such a fault";
             lines.push(("small sample", says.to_owned()));
         }
         lines.extend(self.scenario.hidden_failovers().into_iter().map(|sentence| ("failover", sentence)));
@@ -113,6 +114,25 @@ impl HuntReport<'_> {
     pub fn unreached_paths(&self) -> BTreeSet<&'static str> {
         let declared = self.scenario.services().flat_map(|(_, kind)| kind.rare_paths());
         declared.copied().filter(|&path| !self.hunt.reached.contains(path)).collect()
+    }
+
+    /// Says at how many of the places where real processes change their data a fault has started, and names some of the others.
+    fn sites_in_words(&self) -> Option<String> {
+        let sites = &self.hunt.sites;
+        if sites.is_empty() {
+            return None;
+        }
+
+        let spared = Vec::from_iter(sites.iter().filter(|&(_, &faults)| faults == 0).map(|(site, _)| site));
+        let hit = format!(
+            "{} at {} of the {} that the servers reached",
+            counted(sites.values().sum::<u64>(), "fault"),
+            sites.len() - spared.len(),
+            counted(sites.len(), "site")
+        );
+        let names = Vec::from_iter(spared.iter().map(|site| format!("\"{}\" of {}", site.name, site.service)));
+        let list = partita_check::finding::Text::list(names.iter().map(String::as_str), NAMED_PATHS);
+        Some(if names.is_empty() { hit } else { format!("{hit}; none at {list}") })
     }
 
     fn unreached_in_words(&self) -> Option<String> {

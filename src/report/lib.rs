@@ -67,7 +67,7 @@ pub use json::document;
 pub use many::{PointSummary, SummarySubject};
 pub use means::figures_table;
 pub use needed::needed_sentences;
-pub use nondeterminism::causes_of_nondeterminism;
+pub use nondeterminism::{causes_of_nondeterminism, changed_host_files};
 pub use page::{RecordedPage, page, page_document, wrong::stale as stale_reads_of};
 pub use paired::{Pair, paired_changed, paired_document, paired_table};
 pub use plot::{Plot, Study};

@@ -5,8 +5,8 @@ use partita_scenario::{DivergenceClues, Run};
 
 use super::audience::has_processes;
 
-/// The largest number of statics that a report names.
-const NAMED_STATICS: usize = 8;
+/// The largest number of statics or files that a report names.
+const MOST_NAMES: usize = 8;
 
 /// The usual causes of nondeterminism, each with its remedy.
 const USUAL_CAUSES: &str = "\
@@ -32,8 +32,17 @@ const CAUSES_IN_PROCESSES: &str = "\
 A process has seen something that the seed does not decide. The usual causes:
   a file of the host has changed      keep scripts, packages and caches unchanged while Partita runs
   the instruction rdrand              Partita hides it only on processors with `cpuid_fault` in /proc/cpuinfo
-  a loop that waits for a thread      it has to make a system call, or keep its registers unchanged
+  a loop that waits for a thread      it has to sleep, yield, read a clock, or change nothing
 With --out, the history and the logs of the first run are kept.";
+
+/// Returns a paragraph with the files of the host that real processes have found in different states, or nothing.
+pub fn changed_host_files([one, other]: [&Run; 2]) -> String {
+    let has_changed =
+        |(path, hash): &(&String, &u64)| other.processes.host_files.get(*path).is_some_and(|it| it != *hash);
+    let changed = one.processes.host_files.iter().filter(has_changed).take(MOST_NAMES);
+    let paths: String = changed.map(|(path, _)| format!("  {}\n", path.escape_debug())).collect();
+    if paths.is_empty() { paths } else { format!("These files of the host differed between the runs:\n{paths}\n") }
+}
 
 /// Returns the likely causes for which another run of the same seed has differed from this one.
 pub fn causes_of_nondeterminism(run: &Run) -> String {
@@ -53,7 +62,7 @@ pub fn causes_of_nondeterminism(run: &Run) -> String {
         return usual.to_owned();
     }
 
-    let names: String = statics.iter().take(NAMED_STATICS).map(|name| format!("  {name}\n")).collect();
+    let names: String = statics.iter().take(MOST_NAMES).map(|name| format!("  {name}\n")).collect();
     format!(
         "Each run changes these statics, so the next one starts from another state:\n{names}\
          If such a static is in a dependency, make it a `thread_local!` in a copy of that crate, and name the copy under\n\

@@ -128,7 +128,13 @@ fn logged_steps(run: &Run) -> Vec<(Time, String)> {
 }
 
 fn happened(text: &mut String, run: &Run) {
-    let Some((lines, left_out)) = story_lines(run) else { return summarise(text, run, &steps(run, Vec::new())) };
+    let Some((lines, left_out)) = story_lines(run) else {
+        return if has_processes(run) {
+            list_last_faults(text, run)
+        } else {
+            summarise(text, run, &steps(run, Vec::new()))
+        };
+    };
     list(text, run, &lines, (0..lines.len()).collect());
     if lines.iter().any(|line| line.message.is_some()) {
         text.push_str("     The arrows are selected messages, each at the time of its first arrival or loss.\n");
@@ -154,6 +160,23 @@ fn happened(text: &mut String, run: &Run) {
     } else if left_out > 0 {
         let _ = writeln!(text, "     The story omits {left_out} of the steps inside nodes.");
     }
+}
+
+/// Tells a long run of real processes by its last faults, with their sites and losses. A compaction may need hundreds of writes.
+fn list_last_faults(text: &mut String, run: &Run) {
+    let steps = steps(run, logged_steps(run));
+    let last = |is_meant: fn(&StoryLine) -> bool, count: usize| {
+        Vec::from_iter((0..steps.len()).rev().filter(|&place| is_meant(&steps[place])).take(count))
+    };
+
+    let mut shown = [last(|step| !step.is_operation, 2 * FEW_STEPS), last(|step| step.is_named, 2)].concat();
+    shown.extend(steps.iter().position(|step| step.is_named));
+    shown.sort_unstable();
+    shown.dedup();
+
+    let _ =
+        writeln!(text, "The result has {} steps. These are its last faults, without most operations:", steps.len());
+    list(text, run, &steps, shown);
 }
 
 /// Counts the faults of each family, and lists the last steps of the operations that the check names.
@@ -218,6 +241,7 @@ pub(super) struct StoryLine {
     pub(super) says: String,
     /// Whether it is about an operation that the deciding check names.
     is_named: bool,
+    is_operation: bool,
     /// Its place within an instant: faults come first, then messages and elections by their records, and then the rest.
     order: usize,
     /// The record of its message. Such a line is a detail between the numbered steps.
@@ -226,7 +250,7 @@ pub(super) struct StoryLine {
 
 impl StoryLine {
     const fn new(at: Time, says: String) -> Self {
-        Self { at, says, is_named: false, order: usize::MAX, message: None }
+        Self { at, says, is_named: false, is_operation: false, order: usize::MAX, message: None }
     }
 }
 
@@ -256,10 +280,14 @@ fn steps(run: &Run, inner: Vec<(Time, String)>) -> Vec<StoryLine> {
         let is_alone = instants.partition_point(|at| at <= completed) - before <= 2;
         if is_alone {
             let says = format!("{asks}, and {end} after {}", completed.since(*invoked));
-            steps.push(StoryLine { is_named, ..StoryLine::new(*invoked, says) });
+            steps.push(StoryLine { is_named, is_operation: true, ..StoryLine::new(*invoked, says) });
         } else {
-            steps.push(StoryLine { is_named, ..StoryLine::new(*invoked, asks) });
-            steps.push(StoryLine { is_named, ..StoryLine::new(*completed, format!("{id} {end}")) });
+            steps.push(StoryLine { is_named, is_operation: true, ..StoryLine::new(*invoked, asks) });
+            steps.push(StoryLine {
+                is_named,
+                is_operation: true,
+                ..StoryLine::new(*completed, format!("{id} {end}"))
+            });
         }
     }
     steps.arrange_by_key(|step| step.at);

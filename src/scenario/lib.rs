@@ -40,6 +40,7 @@ pub use observe::coverage::{Aspect, Covered};
 pub use observe::exposure::Exposure;
 pub use observe::gauges::Gauge;
 pub use observe::guard_uses::GuardUse;
+pub use observe::sites::{HitSite, ReachedSites, Site};
 pub use pipeline::choices::{Choice, RunInProgress};
 pub use pipeline::scripted::scripted;
 pub use reader::document::Document;

@@ -1,6 +1,8 @@
 //! The stages of a run in their order: drive the simulation, run its epilogue, observe, judge, explain, and build the [`Run`].
 
+mod aftermath;
 pub(crate) mod choices;
+mod driving;
 mod excerpt;
 mod forecast;
 pub(crate) mod needs;
@@ -8,10 +10,10 @@ pub(crate) mod replay;
 mod replica_loads;
 mod replica_series;
 pub(crate) mod scripted;
-mod scripts;
 mod snapshots;
 pub(crate) mod upgrades;
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Class, Phase};
@@ -24,6 +26,7 @@ use crate::explain::findings::{Check, explain};
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::explain::notes::notes;
 use crate::explain::outcome::Run;
+use crate::explain::process_notes::process_notes;
 use crate::explain::words::time::note_on_slowest;
 use crate::judge::hypothesis::{Judgement, judge};
 use crate::judge::open_questions::OpenQuestions;
@@ -38,6 +41,8 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::gauges::gauges;
 use crate::observe::resolve::resolved;
 use crate::observe::rollouts::unfinished_rollouts;
+use crate::observe::sites::ReachedSites;
+use crate::pipeline::driving::drive;
 use crate::pipeline::excerpt::PlannedWindow;
 use crate::pipeline::needs::Needs;
 use crate::pipeline::replica_series::ReplicaSampler;
@@ -124,7 +129,12 @@ impl Scenario {
         let scenario = drawn.as_ref().unwrap_or(self);
         let chaos = scenario.draw_chaos(options.seed)?;
 
-        Ambient::isolated(options.seed, || Ok(finish(scenario.start_run(options, chaos, description)?)))
+        Ambient::isolated(options.seed, || {
+            let scenario_after_tour = OnceCell::new();
+            let mut active = scenario.start_run(options, chaos, description)?;
+            active.scenario_after_tour = Some(&scenario_after_tour);
+            Ok(finish(active))
+        })
     }
 }
 
@@ -152,12 +162,15 @@ impl Scenario {
         let mut run = self.with_active_run(RunOptions { seed, keep_trace }, |mut active| {
             active.simulation.keep_records(needs.records(active.scenario));
             active.simulation.keep_misuse(needs.explanations);
-            if !(needs.requests || needs.script || needs.explanations && needs.has_trace()) {
+            let is_tour = active.scenario.tour.is_some();
+            if !(is_tour || needs.requests || needs.script || needs.explanations && needs.has_trace()) {
                 active.load.omit_details();
             }
 
-            let mut sampler = needs.series.map(|width| ReplicaSampler::new(active.scenario, width));
-            let ended_early = active.drive(|active| {
+            // A sampler has to know the duration, and would let time pass without the tour.
+            let width = if is_tour { None } else { needs.series };
+            let mut sampler = width.map(|width| ReplicaSampler::new(active.scenario, width));
+            let ended_early = drive(&mut active, |active| {
                 (needs.is_simulating)(true);
                 let step = match &mut sampler {
                     Some(sampler) => sampler.next_step(active),
@@ -169,10 +182,14 @@ impl Scenario {
             });
 
             let columns = sampler.map(|sampler| sampler.into_columns(active.scenario, &active.simulation));
-            Run {
-                replica_columns: columns.unwrap_or_default(),
-                ..conclude(active, ended_early, needs, skips_epilogue)
+            let mut run = conclude(active, ended_early, needs, skips_epilogue);
+            run.replica_columns = columns.unwrap_or_default();
+
+            // Only a script can repeat the operations of a tour.
+            if is_tour && needs.explanations {
+                run.resolved = scripted::scripted(&run);
             }
+            run
         })?;
 
         let lacks_records = (run.trace.records().len() as u64) < run.digest().count();
@@ -211,6 +228,7 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
             awaited_services: &|state| questions.awaited_services(state),
             unconfirmed_objects: &|state| questions.unconfirmed_objects(state),
             repeated_reads: RepeatedReads::new(run.seed),
+            processes: run.processes.as_deref(),
             is_simulating,
         };
 
@@ -283,12 +301,11 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
         ServiceEvidence::of_all(&finished)
     };
 
-    let scripts = scripts::wanted_scripts(scenario);
-    let services = if scripts.is_empty() || finished.ended_early.is_some() {
+    let services = if finished.processes.is_none() {
         services
     } else {
         drop(services);
-        scripts::run_scripts(&mut finished, &scripts);
+        aftermath::follow_processes(&mut finished);
         ServiceEvidence::of_all(&finished)
     };
 
@@ -310,7 +327,8 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
             .as_ref()
             .and_then(Explainer::slowest_answers)
             .map(|(least, shares)| note_on_slowest(least, &shares));
-        all_notes = mistakes.iter().cloned().chain(notes(run, &checks)).chain(latency_note.clone()).collect();
+        all_notes = [mistakes.clone(), process_notes(run, &services, &checks), notes(run, &checks)].concat();
+        all_notes.extend(latency_note.clone());
         judged_histories = ServiceEvidence::exported(&services, checks.iter().map(|check| &check.finding));
     }
 
@@ -334,6 +352,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
     let ample_settle = redelivery.map(|redelivery| finished.settle + scenario.duration + redelivery);
 
     let exposure = Exposure::of(&finished);
+    let sites = ReachedSites::of(&finished);
     let waiting_tasks = waiting_tasks(&finished);
     let untested_replicas = unfinished_rollouts(&finished)
         .filter(|rollout| !rollout.is_gap)
@@ -364,8 +383,12 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
     let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
     let first_violation = simulation.violations().first().map(|violation| violation.at);
     let reached = simulation.reached().collect();
-    let cancellation =
-        finished.ending.epilogue.and_then(|epilogue| epilogue.ended_early).filter(|end| *end == End::Cancelled);
+    let cancellation = finished
+        .ending
+        .epilogue
+        .and_then(|epilogue| epilogue.ended_early)
+        .or(finished.aftermath.ended_early)
+        .filter(|end| *end == End::Cancelled);
     let (trace, messages) = finished.simulation.into_trace();
 
     Run {
@@ -398,6 +421,8 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
         guards: finished.guards,
         resolved,
         processes,
+        sites,
+        judges_recovery: scenario.tour.as_ref().is_some_and(|tour| tour.load_after.is_some()),
         turns,
         untested_replicas,
         remarks,
@@ -452,11 +477,21 @@ fn note_on_requests(run: &FinishedRun<'_>) -> Option<String> {
     Some(note_on_dropped_requests(run.footprint.needed().saturating_add(bytes), run.scenario.most_memory()))
 }
 
+/// Returns the writes that wait at the end of a run without a deadline. A job that a worker has, and goes on to finish, does not wait.
 fn backlogs(run: &FinishedRun<'_>) -> BTreeMap<String, u64> {
-    let mut backlogs = BTreeMap::new();
+    let mut backlogs: BTreeMap<String, u64> = BTreeMap::new();
     for work in &run.ending.open_work {
         if !run.ending.has_deadline && matches!(work.kind, WorkKind::Messages | WorkKind::DelayedWrites) {
             *backlogs.entry(run.scenario.service(work.service).name.clone()).or_default() += work.count as u64;
+        }
+    }
+
+    for work in run.ending.open_work.iter().filter(|work| work.kind == WorkKind::Requests) {
+        if run.ending.unfinished_work().is_empty()
+            && let Some(queue) = run.scenario.service(work.service).what.declaration().takes_from()
+            && let Some(backlog) = backlogs.get_mut(queue)
+        {
+            *backlog = backlog.saturating_sub(work.count as u64);
         }
     }
     backlogs

@@ -3,12 +3,14 @@
 //! Layers 0 to 6 start no process and read no file. They reach the tracer only through these two traits.
 
 use std::any::Any;
+use std::collections::BTreeMap;
 use std::fmt::Debug;
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use partita_host::{NodeId, Simulation};
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 
 /// The settings of one such service.
 pub trait ExternalService: Any + Debug + Send + Sync {
@@ -35,17 +37,50 @@ pub struct BootRequest<'a> {
 /// The machines of one run. They end when the run has dropped this value and its simulation.
 pub trait ExternalRun {
     /// Runs a check on each live replica. The simulation goes on meanwhile, so it must not be the one that is judged.
-    fn run_script(&self, service: &str, name: &str, simulation: &mut Simulation) -> ScriptRun;
+    fn run_script(&self, service: &str, name: &str, simulation: &mut Simulation) -> Vec<(NodeId, ScriptResult)>;
+
+    /// Returns the exits of servers since the boot, in the order of their times.
+    fn exits(&self) -> Vec<ProcessExit>;
+
+    /// Returns the time at which a server has last started, unless it has ended since.
+    fn running_since(&self, node: NodeId) -> Option<Time>;
+
+    /// Returns the number of system calls so far, which measures the cost of a run.
+    fn system_calls(&self) -> u64;
+
+    /// Returns the time that the servers have needed to become ready at their first start.
+    fn boot_length(&self) -> Span;
+
+    /// Returns the crash points that a machine has reached since the boot, without the first ones.
+    fn crash_points(&self, node: NodeId, skipped: usize) -> Vec<CrashPoint>;
 
     fn take_records(&self) -> ExternalRecords;
 }
 
-/// The results of one check on the replicas of a service.
+/// A moment just after a change of the data folder, within a sync, or just after the first output that follows one of those.
 #[derive(Clone, Debug)]
-pub struct ScriptRun {
-    pub service: String,
-    pub name: String,
-    pub replicas: Vec<(NodeId, ScriptResult)>,
+pub struct CrashPoint {
+    /// The time in which a fault hits the machine at this point.
+    pub window: Range<Time>,
+    /// The name that all points from one place in a program share, such as `rename wal.tmp after sync wal.tmp`.
+    pub site: Arc<str>,
+    /// Whether a loss of power can tear the last write.
+    pub may_tear: bool,
+}
+
+/// The end of a server that no fault has killed.
+#[derive(Clone, Debug)]
+pub struct ProcessExit {
+    pub node: NodeId,
+    pub started: Time,
+    pub at: Time,
+    /// A phrase such as `exited with code 1`.
+    pub how: String,
+    pub is_error: bool,
+    /// A sentence that quotes the end of its log.
+    pub last_lines: String,
+    /// The line among those that most likely names the cause.
+    pub last_error: Option<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -64,6 +99,9 @@ pub struct ExternalRecords {
     pub lines: Vec<LoggedLine>,
     /// The fingerprints of the things on which a repeat depends: the computer, the folder of programs and each executable.
     pub environment: Vec<(String, String)>,
+    /// The files of the host at which processes have looked, each with a hash of all that `stat` has told them.
+    pub host_files: BTreeMap<String, u64>,
+    pub system_calls: u64,
 }
 
 #[derive(Clone, Debug)]

@@ -30,7 +30,9 @@ mod topic;
 mod transactional;
 
 pub use declaration::Declaration;
-pub use external::{BootRequest, ExternalRecords, ExternalRun, ExternalService, LoggedLine, ScriptResult, ScriptRun};
+pub use external::{
+    BootRequest, CrashPoint, ExternalRecords, ExternalRun, ExternalService, LoggedLine, ProcessExit, ScriptResult,
+};
 pub use fences::FenceRules;
 pub use grants::{GROUP_MEMBER, LEASE_HOLDER, show_group_member};
 pub use health::{HealthChecks, ProbeTiming};

@@ -228,6 +228,12 @@ impl Connection {
         Ok(())
     }
 
+    /// Returns whether no written byte waits for the peer any more. Otherwise the next acknowledgement is an edge.
+    pub fn await_delivery(&mut self) -> bool {
+        self.sender.is_blocked = true;
+        self.sender.buffer.is_empty()
+    }
+
     pub fn close(&mut self, aborts: bool) {
         self.is_orphan = true;
         if self.state != State::Open {
@@ -276,7 +282,8 @@ impl Connection {
                 | SegmentContent::Reset
                 | SegmentContent::Abort(_)
                 | SegmentContent::Hangup(_)
-                | SegmentContent::Datagram { .. },
+                | SegmentContent::Datagram { .. }
+                | SegmentContent::ClosedPort { .. },
                 _,
             ) => {}
             (SegmentContent::Silence, _) => self.is_deaf = true,

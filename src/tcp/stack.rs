@@ -316,6 +316,7 @@ impl Stack {
                 | SegmentContent::Abort(_)
                 | SegmentContent::Silence
                 | SegmentContent::Datagram { .. }
+                | SegmentContent::ClosedPort { .. }
                 | SegmentContent::Hangup(_),
                 _,
             ) => return,

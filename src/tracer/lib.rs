@@ -13,15 +13,17 @@
 //! | `protocol`, `handle` | the messages between Partita and the tracer, and Partita's end of them |
 //! | `supervisor` | the main loop of the tracer |
 //! | `sandbox/` | namespaces, mounts, and the start of a job |
-//! | `machine/` | threads and their turns, signals, exits, limits and unsynced writes |
+//! | `machine/` | threads and their turns, signals, timers, exits and limits |
+//! | `disk/` | the durable part of a data folder, and a loss of power |
 //! | `calls/` | the system calls |
 //! | `net/` | sockets |
-//! | `sys/` | safe wrappers for the kernel's interfaces that `nix` lacks, and the vDSO |
+//! | `sys/` | safe wrappers for the kernel's interfaces that `nix` lacks, the structures of system calls, and the vDSO |
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 mod calls;
 mod core_lease;
+mod disk;
 mod failure;
 mod handle;
 mod machine;
@@ -32,4 +34,4 @@ mod supervisor;
 #[allow(unsafe_code)]
 mod sys;
 
-pub use handle::Tracer;
+pub use handle::{Tracer, TracerError};

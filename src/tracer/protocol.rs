@@ -15,6 +15,7 @@ pub const PROGRAMS_FOLDER: &str = "/partita/programs";
 
 pub type MachineId = u32;
 pub type JobId = u32;
+pub type FaultId = u64;
 
 /// The number of a TCP connection. The tracer numbers the outgoing ones, and Partita the incoming ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -50,11 +51,7 @@ pub enum Command {
         clocks: Clocks,
         inputs: Vec<Input>,
     },
-    /// Makes all writes of a machine so far survive a loss of power.
-    Sync {
-        machine: MachineId,
-    },
-    /// Drops the unsynced writes of a machine whose processes were killed.
+    /// Undoes the unsynced changes of a machine whose processes were killed.
     LosePower {
         machine: MachineId,
         loss: PowerLoss,
@@ -62,6 +59,8 @@ pub enum Command {
     /// Kills all processes of a machine. Only its data folder stays.
     Kill {
         machine: MachineId,
+        /// Whether its kernel stops too, and so forgets the ports of closed connections.
+        is_silent: bool,
     },
 }
 
@@ -89,12 +88,12 @@ pub struct PowerLoss {
     pub at: u64,
 }
 
-/// The unsynced writes that survive a loss of power.
+/// The unsynced changes that survive a loss of power. The journal of names counts as one more file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Survivors {
     None,
     PrefixOfEachFile,
-    /// A prefix of all writes of the machine. Of its last write, perhaps only the first sectors survive.
+    /// A prefix of all writes of the machine. If it is torn, it ends within a write that spans sectors, if there is one.
     Prefix {
         is_torn: bool,
     },
@@ -103,8 +102,10 @@ pub enum Survivors {
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct DiskLoss {
     pub files: Vec<FileLoss>,
-    /// The files that have kept everything, because of a writable shared mapping.
-    pub mapped_files: Vec<String>,
+    /// The changes of names that were undone, each as a phrase.
+    pub names: Vec<String>,
+    /// A file that has changed in a way that the tracer does not know. The loss cannot be trusted then.
+    pub unexplained_file: Option<String>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -112,6 +113,7 @@ pub struct FileLoss {
     pub name: String,
     pub writes: u64,
     pub bytes: u64,
+    pub is_torn: bool,
 }
 
 /// The result of running a machine. Its times are readings of that machine's clocks.
@@ -122,6 +124,12 @@ pub struct Slice {
     pub outputs: Vec<Output>,
     pub next_monotonic: Option<u64>,
     pub next_wall: Option<u64>,
+    /// The files of the host that `stat` has shown in a new state, each with a hash of that state.
+    pub host_files: Vec<(String, u64)>,
+    /// The system calls and the readings of clocks that its processes have made in it.
+    pub calls: u64,
+    /// Whether the machine has to run when its wall clock steps.
+    pub watches_wall_clock: bool,
     /// The action of a process that cannot be simulated, as a sentence without its subject. The machine cannot go on.
     pub refusal: Option<String>,
 }
@@ -147,6 +155,10 @@ pub enum Input {
         local: SocketAddrV4,
         peer: SocketAddrV4,
     },
+    /// A connection that no process has accepted has its first bytes, or has ended.
+    Readable {
+        stream: StreamId,
+    },
     Received {
         stream: StreamId,
         bytes: Bytes,
@@ -168,6 +180,41 @@ pub enum Input {
         to: SocketAddrV4,
         bytes: Bytes,
     },
+    /// A datagram of this machine has met a closed port.
+    Unreachable {
+        from: SocketAddrV4,
+        to: SocketAddrV4,
+    },
+    /// The peer has all bytes of a stream that lingers, or never will.
+    Flushed {
+        stream: StreamId,
+    },
+    /// The wall clock has been set.
+    ClockStep,
+    /// These faults of the disk take the place of the earlier ones. They outlast the processes.
+    DiskFaults(Vec<(FaultId, DiskFault)>),
+}
+
+/// A condition of the data folder. Probabilities and factors are in billionths.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum DiskFault {
+    Full,
+    Slow { factor_ppb: u64 },
+    Stall,
+    Errors { fails_reads: bool, fails_writes: bool, ppb: u64 },
+    FailedSync { ppb: u64, drops_writes: bool },
+}
+
+/// A system call that has changed the data folder, or has begun a sync. Names have no folders.
+#[derive(Clone, Debug, Hash, Serialize, Deserialize)]
+pub enum DiskCall {
+    Write { file: String, spans_sectors: bool },
+    Resize { file: String },
+    Create { name: String },
+    Remove { name: String },
+    Rename { from: String, to: String },
+    Sync { name: String },
+    SyncAll,
 }
 
 #[derive(Debug, Hash, Serialize, Deserialize)]
@@ -235,6 +282,34 @@ pub enum Output {
         to: SocketAddrV4,
         bytes: Bytes,
     },
+    /// A datagram of another machine has met a closed port.
+    Unreachable {
+        from: SocketAddrV4,
+        to: SocketAddrV4,
+    },
+    /// A process waits in `close` until the peer has all bytes of a stream.
+    Lingers {
+        stream: StreamId,
+    },
+    /// A call has ended the slice. `previous` is the last such call of the same thread, and the call takes `nanos` longer.
+    CrashPoint {
+        call: DiskCall,
+        previous: Option<DiskCall>,
+        nanos: u64,
+    },
+    /// A fault of the disk has delayed a call, or has made it fail.
+    DiskFaultHit {
+        fault: FaultId,
+        error: Option<DiskError>,
+    },
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub enum DiskError {
+    ShortWrite,
+    NoSpace,
+    FailedCall,
+    FailedSync { drops_writes: bool },
 }
 
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
@@ -257,6 +332,8 @@ pub enum Exit {
 pub struct PackedFile {
     pub path: Bytes,
     pub mode: u32,
+    /// The time of its last modification, in seconds and nanoseconds.
+    pub modified: [i64; 2],
     pub content: PackedContent,
 }
 

@@ -35,6 +35,7 @@ fn serve(responses: &mut File) -> io::Result<()> {
     };
     let root = Root::build(Path::new(OsStr::from_bytes(&programs)), &hosts)?;
     sandbox::self_test::run()?;
+    sys::traps::install_handler()?;
     protocol::send(responses, &Response::Done)?;
 
     let mut machines = BTreeMap::new();
@@ -43,7 +44,7 @@ fn serve(responses: &mut File) -> io::Result<()> {
     }
 
     // The end of the tracer would kill them too, but then nobody would account for their processor time.
-    machines.into_values().try_for_each(|machine| machine.kill().map(drop))
+    machines.into_values().try_for_each(|machine| machine.kill(true).map(drop))
 }
 
 fn perform(command: Command, root: &Root, machines: &mut BTreeMap<MachineId, Machine>) -> io::Result<Response> {
@@ -54,23 +55,20 @@ fn perform(command: Command, root: &Root, machines: &mut BTreeMap<MachineId, Mac
             machines.insert(machine, Machine::new(root.add_machine(&name)?, address, seed)?);
         }
         Command::Unpack { machine, files } => {
-            let folder = machines.get(&machine).ok_or_else(unknown)?.sandbox.data_folder();
-            sandbox::empty_folder(&folder)?;
-            archive::unpack(&folder, &files)?;
+            machines.get_mut(&machine).ok_or_else(unknown)?.replace_files(&files)?
         }
-        Command::Sync { machine } => machines.get_mut(&machine).ok_or_else(unknown)?.page_cache.sync_all(0),
         Command::LosePower { machine, loss } => {
             return machines.get_mut(&machine).ok_or_else(unknown)?.lose_power(loss).map(Response::Lost);
         }
         Command::Pack { machine } => {
-            return archive::pack(&machines.get(&machine).ok_or_else(unknown)?.sandbox.data_folder())
-                .map(Response::Packed);
+            let machine = machines.get(&machine).ok_or_else(unknown)?;
+            return archive::pack(&machine.sandbox.data_folder(), &machine.files).map(Response::Packed);
         }
         Command::Run { machine, clocks, inputs } => {
             return machines.get_mut(&machine).ok_or_else(unknown)?.run_slice(clocks, inputs).map(Response::Ran);
         }
-        Command::Kill { machine } => {
-            let killed = machines.remove(&machine).ok_or_else(unknown)?.kill()?;
+        Command::Kill { machine, is_silent } => {
+            let killed = machines.remove(&machine).ok_or_else(unknown)?.kill(is_silent)?;
             machines.insert(machine, killed);
         }
     }

@@ -169,6 +169,9 @@ fn a_change_that_does_harm_is_a_trade_off() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_backlog_that_a_change_works_off_is_not_its_price() {
     assert_eq!(row(&rows("slow-batch", 200), "from.batch")["harms"], json!([]));
+
+    // Nor are the jobs that its workers have in progress when the load ends.
+    assert_eq!(row(&rows("early-acknowledgement", 60), "before -> after")["harms"], json!([]));
 }
 
 #[test]

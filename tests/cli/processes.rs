@@ -99,7 +99,7 @@ fn a_file_can_neither_name_a_command_nor_ask_for_what_cannot_apply() {
             fault("crash", json!({ "where": ["db-0"], "disk_keeps": { "backup": "50ms" } })),
             "have no backups",
         ),
-        ("/faults", fault("disk_stall", json!({ "where": ["db-1"] })), "their disks are not simulated"),
+        ("/faults", fault("bit_rot", json!({ "where": ["db-1"], "share": "1%" })), "never damage a sector"),
         ("/faults", fault("slow", json!({ "where": ["db-1"], "cpu": 2 })), "takes no simulated time"),
         ("/faults", fault("pause", json!({ "where": { "leader": { "of": "db" } } })), "does not know their leader"),
     ] {

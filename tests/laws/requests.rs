@@ -6,7 +6,7 @@ use partita::explore::shrink;
 use partita::kernel::Span;
 use partita::load::Operation;
 use partita::scenario::{Registry, Run};
-use partita_host::{Key, Request, SpanKind};
+use partita_host::{Key, Reply, Request, SpanKind};
 use serde_json::{Value as Json, json};
 
 use super::defaults::DRIVER_FIELDS;
@@ -18,9 +18,18 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
         let run = shared(file);
         let (trees, history) = (run.spans.as_ref().expect("spans"), run.history());
         let spans = trees.all();
-        let calls: Vec<_> = (0..spans.len()).filter(|&index| spans[index].kind == SpanKind::Call).collect();
-        let numbers: BTreeSet<_> = calls.iter().map(|&index| spans[index].call()).collect();
-        assert_eq!((calls.len(), numbers.len()), (run.exchanges.len(), run.exchanges.len()));
+
+        // Only a poll that has brought no message may lack its span.
+        let mut calls = Vec::new();
+        for (number, exchange) in (0..).zip(&run.exchanges) {
+            let is_empty_poll =
+                matches!((&exchange.asked.0, &exchange.ended), (Request::Take, Some((_, Ok(Reply::No(_))))));
+            assert!(trees.call(number).is_some() || is_empty_poll, "{exchange:?}");
+            calls.extend(trees.call(number).map(|index| (index, exchange)));
+        }
+        let of_calls = (0..spans.len()).filter(|&index| spans[index].kind == SpanKind::Call);
+        assert_eq!(BTreeSet::from_iter(of_calls), calls.iter().map(|&(index, _)| index).collect());
+
         let mut operations = vec![None; spans.len()];
         for (client, name) in history.clients.iter().enumerate() {
             let root_of = trees.roots_of(name);
@@ -33,7 +42,7 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
             operations[index] = operations[index].or(spans[index].parent().and_then(|parent| operations[parent]));
         }
         let has_caches = file.to_string().contains("\"cache\"");
-        for (&index, exchange) in calls.iter().zip(&run.exchanges) {
+        for (index, exchange) in calls {
             let (span, request) = (&spans[index], &exchange.asked.0);
             assert_eq!((span.node, span.peer), (exchange.caller, exchange.callee));
             assert!(span.parent().is_none_or(|parent| spans[parent].node == span.node), "{exchange:?}");

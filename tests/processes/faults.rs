@@ -158,16 +158,61 @@ time.sleep(9)"#,
 }
 
 #[test]
+fn a_closed_port_of_a_peer_refuses_a_datagram() {
+    let workspace = Workspace::new();
+    workspace.python_script(
+        "asks/run",
+        "import os, socket, time
+time.sleep(1.5); near = socket.socket(type=socket.SOCK_DGRAM); near.settimeout(1)
+near.connect((f'node-{1 - int(os.environ[\"REPLICA\"])}', 9)); near.send(b'x')
+try: near.recv(1)
+except OSError as error: print(type(error).__name__)
+time.sleep(99)",
+    );
+    let mut changes = json!({ "services": { "node": { "process": { "replicas": 2 } } } });
+    workspace.run_alone("asks", changes.clone(), 0);
+    assert_eq!(workspace.lines("node-0"), ["ConnectionRefusedError"]);
+
+    changes["faults"] = json!([{ "partition": { "groups": [["node-0"], ["node-1"]], "at": "0s", "for": "1s" } }]);
+    workspace.run_alone("asks", changes, 0);
+    assert_eq!(workspace.lines("node-0"), ["TimeoutError"]);
+}
+
+#[test]
+fn a_step_of_the_clock_cancels_a_timer_that_asks_for_it() {
+    let workspace = Workspace::new();
+    workspace.python_script(
+        "waits/run",
+        "import ctypes, os, struct, time
+libc = ctypes.CDLL(None); timer = libc.timerfd_create(time.CLOCK_REALTIME, 0)
+libc.timerfd_settime(timer, 3, struct.pack('4q', 0, 0, int(time.time()) + 3600, 0), None)
+try: os.read(timer, 8)
+except OSError as error: print(error.strerror)
+time.sleep(99)",
+    );
+    let step = json!({ "clock_step": { "where": ["node-0"], "at": "500ms", "by": "-30s" } });
+    workspace.run_alone("waits", json!({ "faults": [step] }), 0);
+    assert!(matches!(&workspace.timed_lines("node-0")[..], [(0.5..0.51, text)] if text == "Operation canceled"));
+}
+
+#[test]
+fn each_machine_has_its_own_locks_on_the_files_of_the_host() {
+    let workspace = Workspace::new();
+    workspace.shell_script("locks/run", "exec 9< $0; flock -n 9 && exec sleep 99");
+    workspace.run_alone("locks", json!({ "services": { "node": { "process": { "replicas": 2 } } } }), 0);
+}
+
+#[test]
 fn a_server_that_exits_is_restarted_with_only_its_data_folder() {
     let workspace = Workspace::new();
     workspace.shell_script(
         "exits/run",
-        "echo x >> kept; echo x >> /tmp/lost; echo $(cat kept) / $(cat /tmp/lost); sleep 1.5; exit 7",
+        "echo x >> kept; echo x >> /tmp/lost; echo $(cat kept) / $(cat /tmp/lost); sleep 1.5",
     );
     workspace.run_alone("exits", json!({ "duration": "2s", "settle": "100ms" }), 0);
 
     assert_eq!(workspace.lines("node-0")[..2], ["x / x", "x x / x"]);
-    assert_has(&workspace.read("out/logs/node-0.log"), &["its `run` exited with code 7"]);
+    assert_has(&workspace.read("out/logs/node-0.log"), &["its `run` exited with code 0"]);
 }
 
 #[test]

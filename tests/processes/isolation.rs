@@ -139,9 +139,9 @@ fn each_limit_ends_the_run_or_the_log() {
     let workspace = Workspace::new();
     workspace.python_script(
         "greedy/run",
-        "import threading, time\nwhile True: threading.Thread(target=time.sleep, args=[9]).start()",
+        "import threading, time\nwhile True: threading.Thread(target=time.sleep, args=[99]).start()",
     );
-    assert_has(&workspace.run_alone("greedy", json!({}), 3), &["the limit of 1024 threads"]);
+    assert_has(&workspace.run_alone("greedy", json!({ "duration": "60s" }), 3), &["the limit of 1024 threads"]);
 
     workspace.shell_script("greedy/run", "fallocate -l 2G large; sleep 9");
     assert_has(&workspace.run_alone("greedy", json!({}), 3), &["filled its machine's disk of 1024 MiB"]);

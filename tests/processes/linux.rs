@@ -31,6 +31,11 @@ fn the_corners_of_sockets_signals_timers_and_files_are_those_of_linux() {
 }
 
 #[test]
+fn the_flags_and_options_of_the_man_pages_are_those_of_linux() {
+    assert_as_on_linux("corners", 0, 22);
+}
+
+#[test]
 fn generated_system_calls_have_the_results_of_linux() {
     let cases = if is_full_tier() { 3_000 } else { 300 };
     assert_as_on_linux("generated", cases, cases as usize);

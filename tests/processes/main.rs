@@ -1,10 +1,15 @@
 //! The tests that start real processes. They need user namespaces and the servers of `examples/processes/install`, and fail without
 //! them. Cargo builds them only if they are named: `cargo test --profile ci --test processes`.
 
+mod aiming;
+mod databases;
+mod disks;
+mod endings;
 mod examples;
 mod faults;
 mod isolation;
 mod linux;
+mod loops;
 mod mistakes;
 mod power;
 mod published;

@@ -83,7 +83,8 @@ fn only_the_output_of_a_successful_check_refutes() {
 fn whatever_is_not_simulated_ends_the_run_with_its_name() {
     let cases = [
         ("os.mkfifo('pipe')", "made the system call `mknodat`"),
-        ("socket.socket(type=socket.SOCK_RAW, proto=1)", "opened a raw socket"),
+        ("socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT, 9)", "`SO_RCVLOWAT`"),
+        ("socket.socket(type=socket.SOCK_RAW, proto=1)", "used a raw socket"),
         ("socket.socket(type=socket.SOCK_DGRAM).sendto(b'x', ('224.0.0.9', 9))", "multicast"),
         (
             "threading.Thread(target=lambda: os.execv('/bin/true', ['true'])).start()",

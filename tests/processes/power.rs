@@ -6,8 +6,9 @@ use serde_json::json;
 
 use crate::support::{Workspace, assert_has};
 
-/// Each case gets the descriptor `file` of its own file `path`, which has the synced content "old". The first three sync all files.
-const CASES: [(&str, &str); 27] = [
+/// Each case gets the descriptor `file` of its own file `path`, which has the synced content "old". The first three sync all files, and
+/// only the last has no later sync for its names.
+const CASES: [(&str, &str); 34] = [
     ("write(file, b'new'); sync()", "new"),
     ("write(file, b'new'); libc.syncfs(file)", "new"),
     ("write(file, b'new'); time.sleep(30.1); write(file, b'er')", "new"),
@@ -23,21 +24,28 @@ const CASES: [(&str, &str); 27] = [
     ("threading.Timer(0.0005, write, [file, b'er']).start(); write(file, b'new'); fsync(file)", "new"),
     ("write(open(path, O_WRONLY | O_SYNC), b'new')", "new"),
     ("write(file, b'xxx'); write(open(path, O_WRONLY | O_DSYNC), b'new')", "new"),
-    ("next = open('next', O_CREAT | O_WRONLY); write(next, b'new'); fsync(next); rename('next', path)", "new"),
-    ("next = open('next', O_CREAT | O_WRONLY); write(next, b'new'); rename('next', path)", ""),
-    ("write(open(path, O_WRONLY | O_TRUNC), b'new')", ""),
-    ("write(file, b'newer'); ftruncate(file, 3)", "new"),
-    ("write(file, b'newer'); truncate(path, 3)", "new"),
+    ("replace_file(); fsync(open('.', O_RDONLY))", ""),
+    ("replace_file(fsync); fsync(open('.', O_RDONLY))", "new"),
+    ("write(open(path, O_WRONLY | O_TRUNC), b'new')", "old"),
+    ("write(file, b'newer'); ftruncate(file, 3)", "old"),
+    ("write(file, b'newer'); truncate(path, 3)", "old"),
+    ("write(file, b'newer'); truncate(path, 3); fsync(file)", "new"),
+    ("write(file, b'new'); posix_fallocate(file, 0, 9)", "old"),
+    ("sendfile(file, open('/etc/hostname', 0), 0, 4)", "old"),
+    ("sendfile(file, open('/etc/hostname', 0), 0, 4); fsync(file)", "node"),
     ("write(file, b'new'); chmod(path, 0o400)", "old"),
-    ("write(file, b'x'); memory = mmap.mmap(file, 3); write(file, b'x'); memory[:] = b'new'", "new"),
+    ("write(file, b'x'); memory = mmap.mmap(file, 3); write(file, b'x'); memory[:] = b'new'", "old"),
+    ("memory = mmap.mmap(file, 3); memory[:] = b'new'; memory.flush(); memory[:] = b'xxx'", "new"),
+    ("memory = mmap.mmap(file, 3); memory[:] = b'new'; memory.close(); fsync(file)", "new"),
     ("read_only_mapping(file); write(file, b'new')", "old"),
     ("memory = read_only_mapping(file); write(file, b'new'); libc.msync(memory, 4096, 4)", "new"),
     (
         "memory = read_only_mapping(file); write(file, b'x'); libc.mprotect(memory, 4096, 3); memmove(memory, b'new', 3)",
-        "new",
+        "old",
     ),
     ("fcntl.flock(file, fcntl.LOCK_EX); write(file, b'new'); close(file); fcntl.flock(open(path, 0), 6)", "old"),
     ("write(file, b'#!/bin/sh\\n'); close(file); assert system('./' + path) == 0", "old"),
+    ("replace_file(fsync); remove(path)", "old"),
 ];
 
 const PRELUDE: &str = "
@@ -46,6 +54,7 @@ from ctypes import CDLL, c_long, c_void_p, memmove
 from os import *
 libc = CDLL(None)
 libc.mmap.restype = c_void_p
+def replace_file(sync=id): next = open('next', O_CREAT | O_WRONLY); write(next, b'new'); sync(next); rename('next', path)
 def read_only_mapping(file): return c_void_p(libc.mmap(None, 4096, mmap.PROT_READ, mmap.MAP_SHARED, file, c_long(0)))
 ";
 
@@ -77,7 +86,7 @@ time.sleep(1.5)",
     }
     assert_has(
         &workspace.read("out/logs/node-0.log"),
-        &["the unsynced writes were in 2, 3, 4, 5 and", "kept all writes: 21, 24"],
+        &["undone writes to 2, 3, 4, 5 and", "undone the rename of next to 33, the removal of 33"],
     );
 }
 
@@ -87,7 +96,7 @@ fn sizes_after_crashes(disk_keeps: &str) -> BTreeSet<String> {
     workspace.shell_script("sizes/setup", "printf x > a; printf x > b");
     workspace.shell_script(
         "sizes/run",
-        "echo $(stat -c %s a b); : > a; : > b; sleep 1.2
+        "echo $(stat -c %s a b); : > a; : > b; sync; sleep 1.2
         for file in a b a b; do head -c 1024 /dev/zero >> $file; done; exec sleep 99",
     );
     let crash = |number: u32| json!({ "crash": { "where": ["node-0"], "at": format!("{}s", 2 * number + 1), "for": "100ms", "disk_keeps": disk_keeps } });
@@ -109,7 +118,7 @@ fn disk_keeps_decides_which_unsynced_writes_survive() {
     check("wiped", &["1 1"]);
     check("prefix", &prefixes);
     check("some", &[&prefixes[..], &["0 1024", "0 2048", "1024 2048", "2048 0"]].concat());
-    check("torn_prefix", &[&prefixes[..], &["512 0", "1024 512", "1536 1024", "2048 1536"]].concat());
+    check("torn_prefix", &["512 0", "1024 512", "1536 1024", "2048 1536"]);
 }
 
 #[test]

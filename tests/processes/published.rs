@@ -70,3 +70,21 @@ fn etcd_refuses_the_minority_and_redis_loses_its_writes() {
     assert_has(&report, &["A  REFUTED (availability)", "B  REFUTED (safety)"]);
     assert_has(&workspace.read("cap.html"), &["minority"]);
 }
+
+#[test]
+#[ignore = "the full tier: it needs four more systems"]
+fn crashes_and_full_disks_harm_the_stores_of_the_findings() {
+    let workspace = Workspace::new();
+    for (file, check) in [
+        ("bdb-commit", "lost_writes"),
+        ("bdb-close", "liveness"),
+        ("beanstalkd-rotation", "lost_writes"),
+        ("beanstalkd-compaction", "lost_writes"),
+        ("beanstalkd-clock", "lost_writes"),
+        ("mosquitto-full-disk", "lost_writes"),
+        ("leveldb-current", "linearizable"),
+    ] {
+        assert_has(&workspace.run(&format!("run {file}.json"), 1)[0], &[&format!("refuted  {check}")]);
+        workspace.run(&format!("run {file}.json --set /faults=[]"), 0);
+    }
+}

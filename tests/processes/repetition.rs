@@ -109,9 +109,21 @@ fn a_run_that_does_not_repeat_keeps_its_history_and_logs() {
     assert_eq!(output.status.code(), Some(4));
     assert_has(
         &String::from_utf8_lossy(&output.stdout),
-        &["NONDETERMINISTIC", "ProcessOutput", "a file of the host has changed"],
+        &["NONDETERMINISTIC", "ProcessOutput", "differed between the runs:\n  /partita/programs/changing\n"],
     );
     assert!(workspace.path("out/history.jsonl").exists() && !workspace.lines("node-0").is_empty());
+}
+
+#[test]
+fn a_folder_of_the_host_looks_the_same_after_a_change() {
+    let workspace = Workspace::new();
+    workspace.shell_script("looks/run", "stat -c '%h %s %b %x %y %z' $PROGRAMS; exec sleep 9");
+    let [before, after] = ["programs/one", "programs/other"].map(|folder| {
+        fs::create_dir(workspace.path(folder)).unwrap();
+        workspace.run_alone("looks", json!({}), 0);
+        workspace.lines("node-0")
+    });
+    assert_eq!((before.len(), &before), (1, &after));
 }
 
 #[test]

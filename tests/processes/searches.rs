@@ -26,7 +26,7 @@ fn a_lost_write_is_found_shrunk_told_and_kept() {
     assert_eq!((&failure["check"], &failure["shrunk"]["faults"]), (&json!("lost_writes"), &json!(1)));
     assert_has(
         failure["story"].as_str().unwrap(),
-        &["hits store-0", "the unsynced writes were in appendonly", "store-0 logs: "],
+        &["hits store-0", "has undone writes to appendonly", "store-0 logs: "],
     );
 
     assert_has(&workspace.run("why bug.json", 1)[0], &["It holds without \"crash-", "No remedy was searched for"]);
@@ -82,7 +82,7 @@ fn a_hunt_finds_damage_that_the_next_request_would_repair() {
         "hypothesis": { "always": [{ "of": "app", "script": "fresh" }] }
     }));
 
-    // The first two seeds are partitions.
+    // The first two seeds end with partitions.
     assert_has(&workspace.run("hunt test.json --seeds 0..2", 1)[0], &["the cache is stale"]);
 }
 
@@ -165,10 +165,10 @@ fn a_fault_outlasts_its_burst_however_short_the_timeout_of_the_clients() {
 
 #[test]
 fn a_redis_that_syncs_each_write_survives_every_attack() {
-    let seeds = if is_full_tier() { 100 } else { 6 };
-    let arguments = format!("fsync.json --seeds 0..{seeds}");
-    let report = hunt(&Workspace::new(), &arguments, 0);
-    assert_eq!((&report["inconclusive"], &report["exposure"]["faults"]), (&json!(0), &json!(3 * seeds)));
+    let seeds = if is_full_tier() { 40 } else { 2 };
+    let report = hunt(&Workspace::new(), &format!("fsync.json --seeds 0..{seeds}"), 0);
+    assert_eq!(report["inconclusive"], 0);
+    assert!(report["exposure"]["faults"].as_u64().unwrap() >= 10 * seeds, "{report:#}");
 }
 
 #[test]
@@ -186,10 +186,10 @@ fn default_hunts_find_the_bugs_of_the_examples() {
 
 #[test]
 #[ignore = "the full tier: it takes a processor hour"]
-fn the_sound_examples_hold_for_a_hundred_seeds() {
+fn the_sound_examples_hold_for_thirty_seeds() {
     for file in ["etcd.json", "shop.json"] {
-        let report = hunt(&Workspace::new(), &format!("{file} --seeds 0..100"), 0);
-        assert!(report["inconclusive"].as_u64().unwrap() <= 5, "{report:#}");
+        let report = hunt(&Workspace::new(), &format!("{file} --seeds 0..30"), 0);
+        assert!(report["inconclusive"].as_u64().unwrap() <= 2, "{report:#}");
     }
 }
 

@@ -24,6 +24,9 @@ const DEFAULTS: [(&str, &str); 8] = [
     ("phase", "7471ad798988bb4c"),
 ];
 
+/// The pause of this shrunk failure outlasts its load, and now keeps its length while requests wait for it. The file still fails.
+const CORRECTED: &str = "phase";
+
 const NOTE: &str = "keeps the defaults of that release";
 
 #[test]
@@ -41,7 +44,8 @@ fn a_shrunk_failure_keeps_its_run_and_its_design() {
     let folder = copy("old-shrunk", STORED);
 
     for (name, digest) in DEFAULTS {
-        assert_eq!(folder.document(&format!("run {name}-shrunk.json --no-why"), 1)["digest"], digest, "{name}");
+        let report = folder.document(&format!("run {name}-shrunk.json --no-why"), 1);
+        assert_eq!(report["digest"] == digest, name != CORRECTED, "{name}");
         assert_eq!(folder.digest(&format!("run {name}-shrunk.json#design")), stored_digest(&folder, name), "{name}");
     }
 }
@@ -70,8 +74,9 @@ fn a_hand_written_file_gets_the_new_defaults_unless_it_names_an_old_revision() {
 fn a_migrated_file_is_written_back_with_the_old_values_and_needs_no_second_migration() {
     let folder = copy("old-rewritten", STORED);
 
-    for (name, digest) in DEFAULTS {
-        folder.run(&format!("run {name}-shrunk.json --no-why --out again-{name}"), 1);
+    for (name, _) in DEFAULTS {
+        let digest =
+            folder.document(&format!("run {name}-shrunk.json --no-why --out again-{name}"), 1)["digest"].take();
 
         let printed = folder.run(&format!("run again-{name}/scenario.json --no-why --format json"), 1);
         assert!(!printed.stdout.contains(NOTE), "{name}: {}", printed.stdout);

@@ -37,7 +37,7 @@ const NEIGHBOURS: [(&str, &str); 5] =
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
 
 /// The modules that may use a crate; `docs/internals/dependencies.md` has the reasons.
-const CRATES: [(&str, &[&str]); 24] = [
+const CRATES: [(&str, &[&str]); 25] = [
     ("libm", &["kernel", "call", "service", "explore", "report"]),
     ("rand_chacha", &["kernel"]),
     ("petgraph", &["host", "check", "scenario"]),
@@ -54,6 +54,7 @@ const CRATES: [(&str, &[&str]); 24] = [
     ("unicode_width", &["report"]),
     ("tempfile", &["property"]),
     ("nix", &["tracer"]),
+    ("bytemuck", &["tracer"]),
     ("postcard", &["tracer"]),
     ("syscalls", &["tracer"]),
     ("clap", &["cli"]),
@@ -61,7 +62,7 @@ const CRATES: [(&str, &[&str]); 24] = [
     ("clap_mangen", &["cli"]),
     ("quick_xml", &["cli"]),
     ("csv", &["report", "cli"]),
-    ("ctrlc", &["cli"]),
+    ("signal_hook", &["cli"]),
     ("indicatif", &["cli"]),
     ("annotate_snippets", &["cli"]),
     ("mimalloc", &[]),

@@ -221,7 +221,7 @@ fn a_copy_that_ages_until_the_end_of_the_load_leaves_its_bound_untested() {
 }
 
 #[test]
-fn a_backlog_does_not_pass_because_the_end_of_the_load_cuts_its_fault_short() {
+fn a_fault_keeps_its_written_length_while_it_meets_a_backlog() {
     let services = json!({
         "jobs": { "queue": { "visibility_timeout": "30s", "max_receives": 3 } },
         "partner": { "handler": { "steps": [] } }, "workers": worker(1, json!([{ "call": "partner" }])),
@@ -234,9 +234,16 @@ fn a_backlog_does_not_pass_because_the_end_of_the_load_cuts_its_fault_short() {
     };
 
     // Three deliveries are used up after a minute.
-    assert_eq!(verdict("5m", "10s"), Verdict::Inconclusive);
-    assert!(verdict("5m", "302s").class().is_some());
+    for duration in ["10s", "302s"] {
+        assert!(verdict("5m", duration).class().is_some(), "{duration}");
+        assert_eq!(verdict("40s", duration), Verdict::Holds, "{duration}");
+    }
     assert_eq!(verdict("8s", "10s"), Verdict::Holds);
+
+    // The third delivery comes after 80 minutes, which is beyond the limit of an hour.
+    file["services"]["jobs"]["queue"]["visibility_timeout"] = json!("40m");
+    file["faults"][0]["errors"]["for"] = json!("2h");
+    assert_eq!(run_file(&file, 1).verdict, Verdict::Inconclusive);
 }
 
 #[test]

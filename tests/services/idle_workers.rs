@@ -37,3 +37,14 @@ fn ten_times_the_idle_time_needs_no_more_memory() {
     });
     assert!(long <= short + short / 10, "{short} bytes, and then {long}");
 }
+
+#[test]
+fn the_record_for_explanations_has_no_idle_polls() {
+    let [short, long] = ["2m", "20m"].map(|duration| {
+        let mut file = idle_workers(1, duration);
+        file["clients"]["app"]["arrivals"] = json!({ "batch": { "items": 10 } });
+        let run = read(&file).run_with(1, partita_scenario::Needs::REQUESTS).expect("a run");
+        run.spans.expect("a record").all().len()
+    });
+    assert_eq!(short, long);
+}

@@ -91,8 +91,11 @@ impl Evidence<'_> {
     fn compare_replicas(&self, end: &LiveReplicas, compared: usize, all: usize) -> Finding {
         let diverged = end.diverged_as_asked(self.history);
         if let Some(Divergence { key, held }) = diverged.first() {
+            // The answers of reads have no versions.
+            let has_versions = held.iter().any(|&(_, version, _)| version > 0);
             let says = |(node, version, value): &(String, u64, Value)| {
-                text!("{} holds {} (version {})", Text::node(node), value, version)
+                let version = has_versions.then(|| text!("(version {})", version));
+                text!("{} holds {}", Text::node(node), value).then(version)
             };
             // A replica that differs from the first one is always among those shown.
             let other = held.iter().position(|(.., value)| *value != held[0].2).unwrap_or_default();

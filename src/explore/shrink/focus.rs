@@ -72,7 +72,7 @@ fn groups(shrinker: &Shrinker<'_>) -> Vec<Vec<Scripted>> {
 }
 
 /// Returns the keys that a request accesses.
-fn keys(request: &Request) -> Vec<Key> {
+pub(super) fn keys(request: &Request) -> Vec<Key> {
     match request {
         Request::Transaction(parts) => parts.iter().flat_map(keys).collect(),
         request => request.key().into_iter().collect(),

@@ -22,8 +22,10 @@ mod parts;
 mod passes;
 mod pins;
 mod preserved;
+mod processes;
 mod races;
 mod roles;
+mod rough;
 mod search;
 mod settings;
 mod shards;
@@ -66,6 +68,12 @@ impl Shrinking<'_> {
     /// If the run does not fail, or its resolved form does not fail in the same way.
     pub fn shrink(&self, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
         quietly(|| self.search(scenario, self.original(scenario, seed)?, Vec::new()))
+    }
+
+    /// As [`Self::shrink`], for a run with all its records that is known to repeat.
+    pub fn shrink_run(&self, scenario: &Scenario, run: Run) -> Result<Shrunk, ShrinkError> {
+        let failure = (self.judge)(&run).ok_or(ShrinkError::Holds)?;
+        quietly(|| self.search(scenario, Original { scripted: scripted(&run), failure, run }, Vec::new()))
     }
 
     /// Returns the number of runs that commands and property tests allow by default. A run of real processes takes seconds.
@@ -117,15 +125,20 @@ impl Shrinking<'_> {
             Preserved::new(&original, scenario.file_outline(), &failure, failure.traits(&run).finality, pins);
         let mut shrinker = Shrinker::new(*self, scenario, failure, preserved, (original.clone(), run));
         let before = shrinker.size();
-        shrinker.replay()?;
+
         let flow = if scenario.has_processes() {
-            passes::coarse(&mut shrinker)
+            processes::shrink(&mut shrinker)
         } else {
+            shrinker.replay()?;
             passes::all(&mut shrinker, generators.as_ref())
         };
         let is_exhausted = flow.is_break();
         shrinker.lengthen_settle(settle_to_keep);
-        shrinker.replay()?;
+
+        // A smaller scenario of real processes has just been confirmed by a run with a trace.
+        if !scenario.has_processes() || shrinker.best == original {
+            shrinker.replay()?;
+        }
         let irrelevant =
             irrelevant::irrelevant(&shrinker.index_of(&original), &shrinker.index(), &shrinker.run.resolved);
         Ok(Shrunk {

@@ -5,7 +5,7 @@ use std::ops::ControlFlow::{self, Continue};
 use partita_scenario::Scenario;
 
 use super::capacities::capacities;
-use super::focus::{focus, focus_on_same_seed};
+use super::focus::focus;
 use super::freeze::freeze;
 use super::late::late;
 use super::merge::{merge_clients, merge_faults};
@@ -14,7 +14,7 @@ use super::parts::{clients, contacts, faults, operations, replicas, services};
 use super::races;
 use super::search::Shrinker;
 use super::settings::{expectations, find_repairs, network, settings};
-use super::times::{end, end_soon, round, shorten};
+use super::times::{end, round, shorten};
 
 /// Up to this number of faults, it is worth trying to remove them from the run at its full length.
 const FEW_FAULTS: usize = 16;
@@ -51,22 +51,6 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>, generators: Option<&Scenario>) ->
         return Continue(());
     }
     until_stable(shrinker)
-}
-
-/// Shrinks a run of real processes with a few dozen runs. Their scripts may depend on the replicas and the settings, so those stay.
-pub(super) fn coarse(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    if shrinker.is_of_figure() {
-        shrinker.insist_on_faults()?;
-    }
-
-    // A shorter run makes all later ones cheaper.
-    end_soon(shrinker)?;
-    faults(shrinker, Shrinker::ask)?;
-    expectations(shrinker)?;
-    focus_on_same_seed(shrinker)?;
-    operations(shrinker, Shrinker::ask)?;
-    clients(shrinker)?;
-    end(shrinker)
 }
 
 /// Repeats the passes that remove or simplify one part at a time.

@@ -18,6 +18,7 @@ use super::edit::{faults, is_of_message, size, with, with_scripts, without};
 use super::lineage::Lineage;
 use super::measure::ScenarioSize;
 use super::preserved::Preserved;
+use super::rough::RoughRuns;
 use super::task::{ShrinkError, Shrinking, Size};
 
 /// Runs with at most this many events keep their trace. That costs little, and the next step may need it.
@@ -52,6 +53,8 @@ pub(super) struct Shrinker<'a> {
     needs_faults: bool,
     accepts_any_anomaly: bool,
     pub(super) runs: u64,
+    /// The cost of the candidates of real processes so far.
+    system_calls: u64,
     /// The run count at which the current pass has to end.
     last: u64,
     /// The number of other seeds tried per removed part.
@@ -65,6 +68,8 @@ pub(super) struct Shrinker<'a> {
     lineage: Option<Rc<Lineage>>,
     /// The hashes of rejected scenarios, so that they are not run again.
     refused: BTreeSet<u64>,
+    /// Present while the candidates are rough runs of real processes.
+    pub(super) rough: Option<RoughRuns>,
 }
 
 /// Returns the signature of the largest cause of the check that decides the verdict.
@@ -106,6 +111,7 @@ impl<'a> Shrinker<'a> {
             needs_faults: false,
             accepts_any_anomaly: false,
             runs: 0,
+            system_calls: 0,
             last,
             seeds: SEEDS_AT_FIRST,
             best,
@@ -114,6 +120,7 @@ impl<'a> Shrinker<'a> {
             run,
             lineage,
             refused,
+            rough: None,
         }
     }
 
@@ -226,7 +233,10 @@ impl<'a> Shrinker<'a> {
     /// Whether the budget or the time of the whole search is spent.
     pub(super) fn is_exhausted(&self) -> bool {
         let is_cancelled = || self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed));
-        self.runs >= self.settings.budget || is_cancelled() || (self.settings.is_over)()
+        self.runs >= self.settings.budget
+            || self.system_calls >= self.settings.most_system_calls
+            || is_cancelled()
+            || (self.settings.is_over)()
     }
 
     /// Runs a pass with at most `1 / one_in` of the budget. Returns `None` if that was not enough.
@@ -347,7 +357,7 @@ impl<'a> Shrinker<'a> {
         if self.is_over() {
             return Break(());
         }
-        let hash = stable_hash(candidate);
+        let hash = stable_hash(&(candidate, self.rough.as_ref().map(|rough| rough.aims_at_first_points)));
         if self.refused.contains(&hash) || !self.preserved.admits(candidate, &self.outline) {
             return Continue(None);
         }
@@ -407,8 +417,11 @@ impl<'a> Shrinker<'a> {
         let full = Needs::of_full_run(self.run.events <= TRACED);
         let target = [self.target.check.as_str()];
         let only_checks = matches!(self.run.verdict, Verdict::Refuted(_)).then_some(target.as_slice());
-        let run =
-            scenario.run_with(scenario.seed, Needs { only_checks, ..full }).ok().filter(|run| self.is_alike(run))?;
+        let run = scenario.run_with(scenario.seed, Needs { only_checks, ..full }).ok()?;
+        self.system_calls += run.processes.system_calls;
+        if !self.is_alike(&run) {
+            return None;
+        }
         if !run.has_skipped_epilogue {
             return Some(run);
         }
@@ -417,13 +430,44 @@ impl<'a> Shrinker<'a> {
         scenario.run_with(scenario.seed, full).ok().filter(|run| self.is_alike(run))
     }
 
-    fn adopt_if_smaller(&mut self, candidate: Value, run: Run) {
+    fn adopt_if_smaller(&mut self, mut candidate: Value, run: Run) {
+        if self.rough.is_some() {
+            RoughRuns::write_starts(&mut candidate, &run);
+        }
         let measure = ScenarioSize::of(&self.index_of(&candidate));
         if measure < self.measure {
             (self.measure, self.size) = (measure, size(&candidate));
-            (self.best, self.lineage) = (candidate, None);
+            let earlier = std::mem::replace(&mut self.best, candidate);
+            self.rough.iter_mut().for_each(|rough| rough.earlier.push(earlier.clone()));
+            self.lineage = None;
             self.set_run(run);
         }
+    }
+
+    /// Runs a pass with rough runs, and keeps the smallest result that fails in an ordinary run too. That run has a trace.
+    pub(super) fn with_rough_runs(
+        &mut self,
+        rough: RoughRuns,
+        pass: impl FnOnce(&mut Self) -> ControlFlow<()>,
+    ) -> ControlFlow<()> {
+        let original = (self.best.clone(), self.run.clone());
+        self.rough = Some(rough);
+        let flow = pass(self);
+
+        let mut candidates = self.rough.take().map(|rough| rough.earlier).unwrap_or_default();
+        candidates.push(self.best.clone());
+        let confirmed = candidates.into_iter().skip(1).rev().find_map(|candidate| {
+            let run = self.play(&candidate, true).ok().filter(|run| self.is_alike(run))?;
+            Some((candidate, run))
+        });
+
+        let (best, run) = confirmed.unwrap_or(original);
+        self.measure = ScenarioSize::of(&self.index_of(&best));
+        self.size = size(&best);
+        self.best = best;
+        self.lineage = None;
+        self.set_run(run);
+        flow
     }
 
     fn set_run(&mut self, run: Run) {
@@ -508,7 +552,10 @@ impl<'a> Shrinker<'a> {
         if let Some(flag) = self.cancelled {
             scenario = scenario.cancelled_by(flag);
         }
-        Ok(scenario)
+        Ok(match &self.rough {
+            Some(rough) => rough.prepare(scenario, &self.run),
+            None => scenario,
+        })
     }
 
     fn count_run(&mut self) {

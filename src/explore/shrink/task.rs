@@ -16,6 +16,8 @@ pub struct Shrinking<'a> {
     pub registry: &'a Registry,
     /// The most runs that shrinking may make.
     pub budget: u64,
+    /// No further run starts once real processes have made this many system calls in those runs.
+    pub most_system_calls: u64,
     /// Returns the failure of a run, if any.
     pub judge: &'a dyn Fn(&Run) -> Option<Failure>,
     /// Whether time is up. It is called before each run.
@@ -27,7 +29,14 @@ pub struct Shrinking<'a> {
 impl<'a> Shrinking<'a> {
     /// Settings with a limit on runs and none on time, for the failure that decides the verdict.
     pub const fn new(registry: &'a Registry, budget: u64) -> Self {
-        Self { registry, budget, judge: &Failure::of_run, is_over: &|| false, watch: &|_, _| {} }
+        Self {
+            registry,
+            budget,
+            most_system_calls: u64::MAX,
+            judge: &Failure::of_run,
+            is_over: &|| false,
+            watch: &|_, _| {},
+        }
     }
 }
 

@@ -1,6 +1,5 @@
 //! Shrinking of times: shorter runs, shorter faults, rounder numbers.
 
-use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Break, Continue};
 
 use serde_json::{Value, json};
@@ -43,20 +42,8 @@ pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Tries to end the load just before each fault but the first, which removes the later faults and operations with one run.
-pub(super) fn end_soon(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    const MOST_ATTEMPTS: usize = 3;
-    let starts: BTreeSet<_> = shrinker.run.faults.iter().filter_map(|fault| fault.start).collect();
-    for start in starts.into_iter().skip(1).take(MOST_ATTEMPTS) {
-        if end_at(shrinker, start.since(Time::ZERO))? {
-            break;
-        }
-    }
-    Continue(())
-}
-
 /// Tries to end the load at an instant, and returns whether it ends by then.
-fn end_at(shrinker: &mut Shrinker<'_>, end: Span) -> ControlFlow<(), bool> {
+pub(super) fn end_at(shrinker: &mut Shrinker<'_>, end: Span) -> ControlFlow<(), bool> {
     if shrinker.is_over() {
         return Break(());
     }
@@ -71,7 +58,7 @@ fn ended_at(index: &IndexedSetting<'_>, end: Span, shortest: Span) -> Value {
     ended
 }
 
-fn shorten_duration(scenario: &mut Value, duration: Span) {
+pub(super) fn shorten_duration(scenario: &mut Value, duration: Span) {
     if span(&scenario["duration"]).is_some_and(|longer| duration < longer) {
         scenario["duration"] = json!(duration.to_string());
     }

@@ -39,6 +39,8 @@ pub(crate) struct KeptCalls {
     pub(crate) needed: NeededCalls,
     /// Whether the calls that are not needed are kept too.
     pub(crate) keeps_optional: bool,
+    /// Whether those include the polls that brought no message. Only a trace shows them.
+    pub(crate) keeps_empty_polls: bool,
     exchanges: Vec<Exchange>,
     ids: Vec<CallId>,
     /// The headers of the calls, up to the last one that has any.
@@ -46,6 +48,8 @@ pub(crate) struct KeptCalls {
     /// The places in `exchanges` of the calls to each node.
     by_callee: Table<u32, Vec<usize>>,
     optional_count: u64,
+    /// The empty polls among the optional calls.
+    empty_polls: u64,
 }
 
 impl KeptCalls {
@@ -87,8 +91,9 @@ impl KeptCalls {
         // A poll is needed until it turns out to bring no message.
         if is_empty_poll(exchange) && self.are_needed() {
             self.optional_count += 1;
-            if !self.keeps_optional && self.optional_count >= FEW_EMPTY_POLLS.max(self.needed_count()) {
-                self.drop_optional();
+            self.empty_polls += 1;
+            if !self.keeps_empty_polls && self.empty_polls >= FEW_EMPTY_POLLS.max(self.ids.len() as u64 / 2) {
+                self.remove_unwanted();
             }
         }
     }
@@ -107,15 +112,9 @@ impl KeptCalls {
         self.place(id).map(|place| &mut self.exchanges[place])
     }
 
-    /// Finds a call. One that was made n calls before the last is at most n places before it, so the search for an open call is short.
     #[inline]
     fn place(&self, id: CallId) -> Option<usize> {
-        let age = self.ids.last()?.0.checked_sub(id.0)?;
-        let earliest = (self.ids.len() as u64 - 1).saturating_sub(age) as usize;
-        if self.ids[earliest] == id {
-            return Some(earliest);
-        }
-        self.ids[earliest..].binary_search(&id).ok().map(|offset| earliest + offset)
+        place_of_call(&self.ids, id)
     }
 
     fn at(&self, place: usize) -> (u64, (&Exchange, Headers)) {
@@ -138,14 +137,18 @@ impl KeptCalls {
     /// Removes the calls that are not needed, and keeps no more of them.
     pub(crate) fn drop_optional(&mut self) {
         self.keeps_optional = false;
-        if self.optional_count == 0 {
-            return;
+        if self.optional_count > 0 {
+            self.remove_unwanted();
         }
+    }
 
+    /// Removes the empty polls, and the other optional calls unless they are to be kept.
+    fn remove_unwanted(&mut self) {
         let Self { exchanges, ids, headers, .. } = self.take();
         for (place, (id, exchange)) in ids.into_iter().zip(exchanges).enumerate() {
-            if self.needed.contains(exchange.caller, exchange.callee, &exchange.asked.0) && !is_empty_poll(&exchange)
-            {
+            let is_needed = self.needed.contains(exchange.caller, exchange.callee, &exchange.asked.0);
+            if (is_needed || self.keeps_optional) && !is_empty_poll(&exchange) {
+                self.optional_count += u64::from(!is_needed);
                 self.push(id, exchange);
                 self.headers.extend(headers.get(place));
             }
@@ -154,9 +157,22 @@ impl KeptCalls {
 
     /// Takes all calls out, and leaves the choice of the calls to keep.
     pub(crate) fn take(&mut self) -> Self {
-        let empty = Self { needed: self.needed.clone(), keeps_optional: self.keeps_optional, ..Self::default() };
+        let Self { keeps_optional, keeps_empty_polls, .. } = *self;
+        let empty = Self { needed: self.needed.clone(), keeps_optional, keeps_empty_polls, ..Self::default() };
         std::mem::replace(self, empty)
     }
+}
+
+/// Finds a call in an ascending list. One that was made n calls before the last is at most n places before it, so the search for an
+/// open call is short.
+#[inline]
+pub(crate) fn place_of_call(ids: &[CallId], id: CallId) -> Option<usize> {
+    let age = ids.last()?.0.checked_sub(id.0)?;
+    let earliest = (ids.len() as u64 - 1).saturating_sub(age) as usize;
+    if ids[earliest] == id {
+        return Some(earliest);
+    }
+    ids[earliest..].binary_search(&id).ok().map(|offset| earliest + offset)
 }
 
 fn is_empty_poll(call: &Exchange) -> bool {

@@ -155,6 +155,7 @@ impl Simulation {
             _ => 0,
         };
         self.core.touch(fault, Touch::DiskOperations, delayed);
+        self.report_disk_faults(node);
     }
 
     /// Ends what [`Self::begin_disk_fault`] did for this fault. Damaged data stays damaged.
@@ -169,6 +170,7 @@ impl Simulation {
                 }
                 _ => {}
             }
+            self.report_disk_faults(node);
         }
     }
 

@@ -298,6 +298,12 @@ impl Simulation {
         }
     }
 
+    /// From now on, lets a process that has exited wait at least this long for its restart.
+    pub fn delay_restarts(&mut self, node: NodeId, delay: Span) {
+        let part = self.core.part(node);
+        part.restart_after = part.restart_after.max(delay);
+    }
+
     /// Whether a fault keeps a node down or pauses it. A process that has exited by itself does not count, so its downtime is not
     /// excused.
     pub(crate) fn is_taken_out(&self, node: NodeId) -> bool {

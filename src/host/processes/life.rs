@@ -112,7 +112,7 @@ impl Simulation {
             service.crash(core, node);
         }
         self.core.moment = crash;
-        self.crash_disk(node, settings.keeps, (CRASH_STREAM, self.core.parts[node.0 as usize].incarnation));
+        self.crash_disk(fault, node, settings.keeps, (CRASH_STREAM, self.core.parts[node.0 as usize].incarnation));
         if !settings.silent {
             self.core.return_messages_of(node);
         }
@@ -133,14 +133,20 @@ impl Simulation {
         self.core.part(node).crashed_while_down += 1;
         let met = self.occasion();
         self.core.moment = CurrentEvent { node, record: met, work: Span::ZERO, tag: Tag::Token };
-        let loses = self.crash_disk(node, settings.keeps, (CRASH_AGAIN_STREAM, number));
+        let loses = self.crash_disk(fault, node, settings.keeps, (CRASH_AGAIN_STREAM, number));
         self.core.touch(fault, Touch::DiskOperations, u64::from(loses));
         self.core.state(node).is_silent |= settings.silent;
         self.core.close_streams(node);
     }
 
     /// Crashes a node's disk with draws from a numbered stream, and returns whether it lost anything.
-    fn crash_disk(&mut self, node: NodeId, keeps: CrashKeeps, (purpose, number): (Purpose, u64)) -> bool {
+    fn crash_disk(
+        &mut self,
+        fault: FaultId,
+        node: NodeId,
+        keeps: CrashKeeps,
+        (purpose, number): (Purpose, u64),
+    ) -> bool {
         self.core.stop_drive(node);
         let core = &mut self.core;
         let is_volatile = core.rules_of(node).is_some_and(|rules| rules.volatile.contains(node));
@@ -148,7 +154,10 @@ impl Simulation {
 
         let mut draws = open_stream(&mut core.streams, purpose, &core.parts[node.0 as usize].name, number);
         let mut draw = || draws.next_u64();
-        let of_real_files = core.stack_of(node).and_then(|machine| machine.crash_files(keeps, &mut draw, core.now()));
+
+        // Real files lose the same if a shrinker has removed the earlier crashes of their machine.
+        let seed = partita_kernel::stable_hash(&(core.seed, fault.0, node.0));
+        let of_real_files = core.stack_of(node).and_then(|machine| machine.crash_files(keeps, seed, core.now()));
         let loss = of_real_files.unwrap_or_else(|| core.part(node).drive.disk.crash(keeps, &mut draw));
 
         if loss.files_replaced > 0 {
@@ -333,6 +342,7 @@ impl Simulation {
             part.clock_faults.begin(fault, ClockInfluence::Wall);
         }
         let moved = self.clock_changed(node, nanoseconds, 1);
+        self.report_clock_step(node);
         self.core.touch(fault, Touch::Timers, moved);
     }
 
@@ -342,6 +352,7 @@ impl Simulation {
         part.clock.step(-nanoseconds);
         part.clock_faults.end(fault, None);
         self.clock_changed(node, -nanoseconds, 1);
+        self.report_clock_step(node);
     }
 
     /// Records an external action on a host in the trace.

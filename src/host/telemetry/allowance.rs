@@ -38,6 +38,7 @@ impl Simulation {
             self.core.sink = RecordSink::Nowhere;
         }
         self.core.calls.kept.keeps_optional = self.wants_every_call();
+        self.core.calls.kept.keeps_empty_polls = records.calls_with_trace && self.keeps_whole_trace();
     }
 
     /// Keeps no calls and no spans, for a replay that is not judged. It has no memory limit, because it needs less than its run.
@@ -77,6 +78,7 @@ impl Simulation {
         let core = &mut self.core;
         core.trace.replace_records(if self.records.formats_labels { Trace::keeping() } else { Trace::counting() });
         core.sink = RecordSink::Nowhere;
+        core.calls.kept.keeps_empty_polls = false;
         core.network.faults.drop_log();
         core.readings = Default::default();
         core.remarks = Vec::new();

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 
 use partita_kernel::{Fact, Span, Time, Trace};
 
-use super::spans::SpanRecorder;
 use crate::core::Core;
 use crate::{DropCause, End, Simulation, SpanTrees, Tag};
 
@@ -94,9 +93,10 @@ impl Core {
 
         let is_in_window = now >= excerpt.from && excerpt.room > 0;
         self.calls.kept.keeps_optional = is_in_window;
+        self.calls.kept.keeps_empty_polls = true;
         if is_in_window {
             excerpt.room -= 1;
-            self.spans.get_or_insert_with(|| Box::new(SpanRecorder::from_call(self.calls.made())));
+            self.spans.get_or_insert_default();
         } else if let Some(spans) = self.spans.take() {
             excerpt.spans = Some(spans.finish(now));
             excerpt.until = Some(now);

@@ -46,6 +46,10 @@ impl<D: Draw> Dice<D> {
         choices[self.0.below(choices.len() as u64) as usize]
     }
 
+    pub(super) fn shuffle<T>(&mut self, items: &mut [T]) {
+        self.0.shuffle(items);
+    }
+
     /// Returns one of the choices, whose weights must not all be zero.
     pub(super) fn weighted<T: Copy>(&mut self, choices: &[(T, u64)]) -> T {
         self.try_weighted(choices).expect("a choice has a weight")

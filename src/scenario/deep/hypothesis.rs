@@ -16,7 +16,10 @@ use crate::reader::input::Role;
 
 /// Whether an expectation is about operations or stored objects, and not about the roles of replicas.
 pub(super) fn is_of_data(clause: &Clause) -> bool {
-    !matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::InRole(_)) | JudgedBy::Callers(_))
+    !matches!(
+        clause.what.judged_by,
+        JudgedBy::EachService(Expectation::InRole(_)) | JudgedBy::Callers(_) | JudgedBy::Exits(_)
+    )
 }
 
 /// Whether an expectation is about the values that are read or stored, and not about the number or the speed of answers.
@@ -26,7 +29,7 @@ pub(super) fn is_about_values(clause: &Clause) -> bool {
             matches!(it, Expectation::Age { .. } | Expectation::TVisibility { .. }) || !it.is_of_load()
         }
         JudgedBy::Stores(_) | JudgedBy::Script(_) => true,
-        JudgedBy::Callers(_) | JudgedBy::Observations(_) => false,
+        JudgedBy::Callers(_) | JudgedBy::Observations(_) | JudgedBy::Exits(_) => false,
     }
 }
 

@@ -30,6 +30,8 @@ mod tours;
 mod trace_facts;
 mod walks;
 
+use std::sync::Arc;
+
 use partita_kernel::Span;
 use serde_json::Value;
 
@@ -45,6 +47,7 @@ use focus::Focus;
 use load::LoadRecipe;
 pub(crate) use probe::profile;
 use theme::Theme;
+pub(crate) use tours::lead as lead_tour;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Strategy {
@@ -153,7 +156,10 @@ impl Scenario {
 
     /// Returns the names of the expectations that its deep search does not judge, or `None` if it has no such search.
     pub fn expectations_set_aside(&self) -> Option<Vec<String>> {
-        self.deep.as_ref().map(|_| self.hypothesis.set_aside_under_deep())
+        self.deep.as_ref()?;
+        let mut hypothesis = self.hypothesis.clone();
+        hypothesis.expectations.0.retain(|clause| !tours::judges_as_recovery(self, clause));
+        Some(hypothesis.set_aside_under_deep())
     }
 }
 
@@ -163,6 +169,7 @@ pub(crate) fn is_pointless(base: &Scenario, profile: &SystemProfile) -> bool {
         && base.varied.is_none()
         && profile.failed_probe.is_none()
         && hypothesis::judged(base, profile).is_empty()
+        && !base.hypothesis.clauses().iter().any(|clause| tours::judges_as_recovery(base, clause))
 }
 
 /// Returns the scenario that a seed runs, and a description of its recipe. `base` has the values that `vary` has drawn.
@@ -179,10 +186,10 @@ pub(crate) fn draw(
         draft.file["hypothesis"]["always"] = hypothesis::judged(base, profile).into();
         if seed == base.seed && has_own_faults {
             draft.keep_own_faults();
-        } else {
-            tours::add(&mut draft, seed);
+            return described(draft);
         }
-        return described(draft);
+        let plan = tours::plan(&mut draft, seed);
+        return Ok((Scenario { tour: Some(Arc::new(plan)), ..draft.into_scenario()? }, String::new()));
     }
 
     let (walked, failure) = walks::search(base, search, profile, seed, run)?;

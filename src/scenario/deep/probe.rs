@@ -18,7 +18,7 @@ pub(super) use liveness::is_dispensable;
 use runs::Probe;
 pub(crate) use runs::{Runner, SEED};
 
-/// The time scale of real processes that have no failover.
+/// The time scale of real processes.
 const SCALE_OF_PROCESSES: Span = Span::from_millis(500);
 
 /// Returns the profile of a scenario's system, which is probed on first use.
@@ -51,9 +51,8 @@ pub(crate) fn profile<'s>(
     };
 
     if scenario.has_processes() {
-        // Each of their runs takes seconds, and a tour needs only the failover.
+        // Each of their runs takes seconds, and a tour measures what it needs on its way.
         profile.main_scales.push(SCALE_OF_PROCESSES);
-        hidden_failover::observe(&probes[0], &mut profile)?;
     } else {
         observe_all(&probes, search, &mut profile)?;
     }

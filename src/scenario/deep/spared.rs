@@ -57,7 +57,7 @@ impl Scenario {
         let reason = if is_built_in {
             "which the kind does not claim to tolerate with these settings"
         } else if service.what.declaration().external().is_some() {
-            "because a hunt makes only the faults that `crashes` and `wrong_clocks` allow"
+            "which a hunt of real processes never makes, or which their `crashes` or `wrong_clocks` rule out"
         } else if service.what.declaration().is_program {
             "which `Program::tolerates` does not declare"
         } else {

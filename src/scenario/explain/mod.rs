@@ -6,5 +6,6 @@ pub(crate) mod findings;
 pub(crate) mod mistakes;
 pub(crate) mod notes;
 pub(crate) mod outcome;
+pub(crate) mod process_notes;
 pub(crate) mod turning_points;
 pub(crate) mod words;

@@ -21,6 +21,7 @@ use crate::observe::endpoints::CallEndpoints;
 use crate::observe::exposure::Exposure;
 use crate::observe::gauges::Gauge;
 use crate::observe::guard_uses::GuardUse;
+use crate::observe::sites::ReachedSites;
 
 /// A finished run.
 ///
@@ -87,6 +88,10 @@ pub struct Run {
     pub resolved: Value,
     /// The logs and the executables of real processes.
     pub processes: ExternalRecords,
+    /// The crash sites that they have reached, and the faults at those.
+    pub sites: ReachedSites,
+    /// Whether a hunt has made this run to judge the availability after faults.
+    pub judges_recovery: bool,
     /// The phase of each expectation, and the number of its checks. One without `of` has a check for each service that it concerns.
     pub expectations: Vec<(Phase, usize)>,
     /// The findings of the checks that an [audit](crate::Scenario::audited) has added.

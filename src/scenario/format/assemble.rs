@@ -22,7 +22,7 @@ use crate::lint::flow::Flow;
 use crate::lint::operations::{check_comparisons, check_requests};
 use crate::lint::{processes, shards, unstated, warnings};
 use crate::model::client::WrittenClient;
-use crate::model::descriptor::JudgedBy;
+use crate::model::descriptor::{JudgedBy, is_of_final_state};
 use crate::model::holders::holders;
 use crate::model::registry::Registry;
 use crate::model::revision::stamp;
@@ -214,6 +214,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         varied: None,
         deep: None,
         deep_run: None,
+        tour: None,
         refusal_in_probe: None,
         points,
         context: RunContext::default(),
@@ -225,10 +226,12 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
 
         let is_built_in = |name| scenario.kind_of(name).is_some_and(|kind| registry.is_built_in(kind));
         let has_own_kinds = !scenario.services.iter().all(|service| is_built_in(&service.name));
-        // A read may repair the damage that a script is meant to find.
-        let has_scripts =
-            scenario.hypothesis.clauses().iter().any(|it| matches!(it.what.judged_by, JudgedBy::Script(_)));
-        if written.final_reads.is_none() && !has_scripts {
+
+        // A read may repair the damage that a script is meant to find. But without it, a write that is only slow would count as lost.
+        let clauses = scenario.hypothesis.clauses();
+        let has_scripts = clauses.iter().any(|it| matches!(it.what.judged_by, JudgedBy::Script(_)));
+        let needs_reads = clauses.iter().any(|it| it.expectation().is_some_and(is_of_final_state));
+        if written.final_reads.is_none() && (needs_reads || !has_scripts) {
             let is_own_store =
                 |&store: &usize| scenario.routes.is_store(store) && !is_built_in(&scenario.services[store].name);
             let behind: BTreeSet<_> =

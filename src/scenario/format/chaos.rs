@@ -224,7 +224,7 @@ impl Chaos {
 
         // Real processes cannot have some faults that their tolerance allows, such as a slow processor.
         let mut generators = read(&Value::Object(written), scenario, &mut layout)?;
-        for refused in generators.extract_if(.., |it| scenario.refusal_of_effect(&it.nemesis.what).is_some()) {
+        for refused in generators.extract_if(.., |it| !scenario.suits_chaos(&it.nemesis.what)) {
             words.retain(|(name, _)| *name != refused.nemesis.name);
         }
 

@@ -28,7 +28,7 @@ use crate::reader::input::{
 };
 use crate::reader::problem::{Place, Problem, Problems};
 pub(crate) use entry::{FamilyEntry, FaultSettings, Harm, Timing};
-pub(crate) use explicit::explicit;
+pub(crate) use explicit::{entry_of_tour, explicit};
 pub(crate) use names::{Names, Unresolved};
 pub(crate) use neutral::NeutralStrength;
 pub(crate) use rollout::{WrittenRollout, drain_times};

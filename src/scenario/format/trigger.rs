@@ -63,7 +63,7 @@ fn triggers() -> Vec<Kind<Begins>> {
         ),
         kind(
             "reached",
-            "A replica reaches a named rare path (`Context::reached`).",
+            "A replica reaches a named rare path (`Context::reached`), or a real process a crash site.",
             object(|fields| {
                 let path = |fields: &mut Fields<'_>| {
                     fields.required("path", "The name of the path.", text()).map(Sign::Reached)

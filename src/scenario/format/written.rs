@@ -205,7 +205,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let final_reads = fields.maybe(
         "final_reads",
         "Whether the run then reads every key once through every replica, and settles again. By default it does so if a store shows \
-         no objects, as real processes do, and no expectation is a `script`.",
+         no objects, as real processes do. With a `script`, another check has to need the reads.",
         boolean(),
     );
     let ties = fields.optional(

@@ -57,7 +57,8 @@ fn lack_of_memory(run: &FinishedRun<'_>) -> Text {
 }
 
 fn end_of_epilogue<'r>(run: &'r FinishedRun<'_>) -> Option<&'r End> {
-    run.ending.epilogue.as_ref()?.ended_early.as_ref()
+    let of_epilogue = run.ending.epilogue.as_ref().and_then(|epilogue| epilogue.ended_early.as_ref());
+    of_epilogue.or(run.aftermath.ended_early.as_ref())
 }
 
 /// Returns the only finding of a run in which a node panicked while a check looked at it, unless the run had already ended early. The

@@ -165,9 +165,11 @@ pub(super) fn shown_in_epilogue() -> Text {
 
 /// Says for how long the repeated reads have waited for a write. A store that hides its objects may still have it in a queue.
 pub(super) fn never_read(waited: Span) -> Text {
+    let advice = (waited < LONGEST_BOUND)
+        .then(|| text!("If the system may need longer to apply a write, set a longer `settle`."));
     text!(
-        "The final reads were repeated until {} after its acknowledgement, and none returned it. If the system may need longer to apply \
-         a write, set a `settle` of that length.",
-        Span::from_secs(waited.as_nanos() / 1_000_000_000)
+        "The final reads were repeated until {} after its acknowledgement, and none returned it.",
+        waited.whole_seconds()
     )
+    .then(advice)
 }

@@ -28,6 +28,7 @@ impl StateCheck<'_, '_> {
         match self.expectation {
             Expectation::Queue(_) => self.judge_absences(),
             &Expectation::Doubled { at_most } if hides_objects => self.judge_duplicates_in_reads(at_most),
+            Expectation::Convergence if hides_objects => self.judge_convergence_of_reads(),
             _ if hides_objects && self.service.scenario.has_processes() => {
                 self.without_objects("Write the rule as a script in `checks`.")
             }
@@ -195,6 +196,46 @@ impl StateCheck<'_, '_> {
             }
             Some(&[wait, ..]) => undecided(&continued, Reason::StillWaiting, endings::waited_in_vain(run, wait)),
         }
+    }
+
+    /// Compares the answers that the replicas have given in one round of reads.
+    fn judge_convergence_of_reads(&self) -> Finding {
+        let run = self.service.run;
+        let [Some(first), Some(last)] = [Moment::Sealed, Moment::Continued].map(|it| self.survey(it).reads.as_ref())
+        else {
+            let is_real = self.service.scenario.has_processes();
+            let advice =
+                if is_real { "Set \"final_reads\"." } else { "Implement `Node::observe`, or set \"final_reads\"." };
+            return self.without_objects(advice);
+        };
+        let seen = self.check(Some(&last.of_replicas));
+        let has_healed =
+            run.unmuted_faults().all(|fault| !fault.started || fault.end.is_some() || fault.is_permanent);
+
+        if seen.is_refuted() && run.ending.is_cut_short {
+            return self.cut_short(&seen);
+        }
+        if seen.is_refuted() && !has_healed {
+            let advice = text!("The faults never healed; `\"heal\": \"everything\"` ends them within the run.");
+            return undecided(&seen, Reason::Stranded, seen.explanation.clone().then(advice));
+        }
+
+        let waited = self.survey(Moment::Continued).at.since(run.ending.sealed.at).whole_seconds();
+        if seen.is_refuted() {
+            let horizon = text!("The reads were repeated until {} after the run.", waited);
+            return Finding { explanation: seen.explanation.then(horizon), ..seen };
+        }
+        if last.of_replicas.replicated_objects() == 0 || !last.incomplete.is_empty() {
+            return self.without_objects(
+                "The final reads need an answer from each of at least two replicas of the store itself.",
+            );
+        }
+
+        let at_first = self.check(Some(&first.of_replicas));
+        if at_first.is_refuted() && run.ending.has_deadline {
+            return late(&at_first, text!("They agreed {} after the end of `settle`.", waited));
+        }
+        seen
     }
 
     fn divergent_objects(&self, moment: Moment) -> Vec<Key> {

@@ -15,7 +15,7 @@ use crate::judge::scripts::judge_script;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::stuck_calls::account_for_stuck_calls;
 use crate::judge::unfinished_work::account_for_unfinished_work;
-use crate::judge::{accounts, completeness, observations};
+use crate::judge::{accounts, completeness, exits, observations};
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
 use crate::observe::endpoints::CallerFilter;
@@ -58,6 +58,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
                 judged.push(Comparison::new(run, clause, comparison).judge(clause));
             }
             JudgedBy::Script(name) => judged.push(judge_script(run, clause, &name.value).into()),
+            JudgedBy::Exits(limit) => judged.push(exits::judge_exits(run, clause, limit.value).into()),
             JudgedBy::Observations(judge) => judged
                 .push(in_each_window(run, clause, |windows| observations::assess(run, clause, &**judge, windows))),
         }
@@ -88,6 +89,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
     if let Some(finding) = completeness::panic_in_observe(run) {
         return Judgement { judged: vec![finding.into()], ..Judgement::default() };
     }
+    judged.extend(exits::built_in_finding(run, services).map(Judged::from));
     judged.extend(completeness::gaps(run).into_iter().map(Judged::from));
     if judged.is_empty() {
         judged.push(completeness::without_hypothesis(scenario).into());

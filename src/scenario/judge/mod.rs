@@ -7,6 +7,7 @@ pub(crate) mod compensated_reads;
 pub(crate) mod completeness;
 mod deadlines;
 pub(crate) mod endings;
+mod exits;
 pub(crate) mod exports;
 pub(crate) mod final_state;
 pub(crate) mod hypothesis;

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use partita_check::{Expectation, Phase};
+use partita_host::Request;
 use partita_load::Outcome;
 use partita_store::Promise;
 
@@ -13,6 +14,7 @@ use crate::judge::final_state::StateCheck;
 use crate::model::descriptor::{JudgedBy, is_of_final_state};
 use crate::model::indices::{ServiceIndex, StoreIndex};
 use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::final_reads::has_repeated_element;
 use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, RouteState};
 use crate::observe::survey::{StoreEvidence, Survey};
@@ -102,10 +104,12 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
     /// Returns the objects whose final reads have to be repeated.
     pub(crate) fn unconfirmed_objects(&self, state: &SystemState) -> ObjectsToRead {
         let mut objects = ObjectsToRead::new();
-        for WatchedScope { evidence, .. } in &self.watched {
+        for scope @ WatchedScope { evidence, .. } in &self.watched {
             for store in evidence.stores() {
                 if evidence.survey(store, Moment::Sealed).reads.is_some() {
-                    evidence.add_unconfirmed_objects(store, &evidence.survey_in(store, state), &mut objects);
+                    let survey = evidence.survey_in(store, state);
+                    evidence.add_unconfirmed_objects(store, &survey, &mut objects);
+                    scope.add_unsettled_objects(&survey, &mut objects);
                 }
             }
         }
@@ -164,6 +168,31 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
 }
 
 impl WatchedScope<'_, '_> {
+    /// Adds the objects on which the replicas may still come to agree, and the logs in which a job may still appear a second time.
+    fn add_unsettled_objects(&self, survey: &Survey, all: &mut ObjectsToRead) {
+        let Some(reads) = &survey.reads else { return };
+        let mut keys = Vec::new();
+        if self.expectations.contains(&Expectation::Convergence) {
+            keys.extend(reads.divergent_objects(self.evidence.history()));
+            keys.extend(&reads.incomplete);
+        }
+
+        let has_duplicate = || reads.answers.entries().any(|(_, value)| has_repeated_element(value));
+        let may_be_doubled =
+            |it: &Expectation| matches!(*it, Expectation::Doubled { at_most } if at_most > 0 || !has_duplicate());
+        if self.evidence.run.keeps_watch_at(survey.at) && self.expectations.iter().any(may_be_doubled) {
+            let requests = self.evidence.history().operations.iter().map(|operation| &operation.request);
+            let additions = requests.filter(|it| matches!(it, Request::Append { .. } | Request::Insert { .. }));
+            keys.extend(additions.filter_map(Request::key));
+        }
+
+        for key in keys {
+            if let Some(object) = reads.objects.get(&key) {
+                all.entry(object.through).or_default().insert(key);
+            }
+        }
+    }
+
     fn is_open(&self, store: &StoreEvidence, survey: &Survey) -> bool {
         let has_data = !self.evidence.scope.stores.is_empty() || survey.replicas.is_some();
         has_data

@@ -1,17 +1,16 @@
 //! A check is inconclusive if work that never ended could have changed it.
 //!
 //! Such work is stuck, or has met a limit of the epilogue. Work that got through only because the end of the load healed its fault counts
-//! too, if that fault had not run its course: a poison message, or a fault with a longer `for`.
+//! too, if that fault had not run its course: a poison message, or a fault whose `for` outlasts the overtime.
 
 use partita_check::Verdict;
 use partita_check::finding::{Finding, Measure, Omission, Reason, Text, text};
 use partita_fault::FaultReport;
-use partita_host::NodeSet;
 
 use crate::judge::later_evidence::is_healed_by_end;
 use crate::model::descriptor::{JudgedBy, WorkEffect};
 use crate::model::hypothesis::Clause;
-use crate::model::routes::keeps_messages;
+use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 use crate::run::open_work::{OpenWork, WorkKind};
@@ -159,40 +158,17 @@ fn leads_to_any(scenario: &Scenario, services: &[usize], targets: &[usize]) -> b
     services.iter().any(|&service| targets.iter().any(|&target| scenario.routes.leads_to(service, target)))
 }
 
-/// Returns the work for the judged services that would have met a fault, if the end of the load had not cut its `for` short.
+/// Returns the work for the judged services that would have met a fault, if a limit had not cut its `for` short.
 fn spared_work(run: &FinishedRun<'_>, subjects: &[usize]) -> Option<MissingWork> {
-    let scenario = run.scenario;
-
-    // A queue that is down does not show its messages.
-    let is_queue = |work: &OpenWork| keeps_messages(&*scenario.service(work.service).what);
-    let open =
-        run.work_at_healing.iter().filter(|it| it.kind.is_backlog() || it.kind == WorkKind::Recovery && is_queue(it));
-
-    for work in open {
-        let mut services = scenario.routes.reached_from(work.performers(scenario));
-        services.insert(work.service.0);
-        if !subjects.is_empty() && subjects.iter().all(|subject| !services.contains(subject)) {
-            continue;
-        }
-
-        let nodes: NodeSet = services.iter().flat_map(|&it| run.reach.replicas(it)).copied().collect();
-        let mut faults =
-            run.unmuted_faults().filter(|it| !it.may_miss && it.targets.iter().any(|&node| nodes.contains(node)));
-        let cut_short = faults.find_map(|fault| {
-            let lasts = scenario.plan.faults.iter().find(|it| it.id == fault.id)?.lasts?;
-            is_healed_by_end(run, fault).then_some((fault, fault.start? + lasts))
-        });
-        let Some((fault, end)) = cut_short else { continue };
-
-        let words = text!(
-            "the work that escaped the fault {}, because the end of the load healed it before {} (let `duration` last until then, and end \
-             the arrivals with a `schedule`)",
-            Text::fault(&fault.id, fault.kind),
-            end
-        );
-        return Some(MissingWork { count: work.count as u64, blocks_others: true, could_go_on: false, words });
-    }
-    None
+    let is_judged = |service: &ServiceIndex| subjects.is_empty() || subjects.contains(&service.0);
+    let work = run.spared_work.iter().find(|work| work.services.iter().any(is_judged))?;
+    let words = text!(
+        "the work that escaped the fault {}, which a limit of the run healed before {} (let `duration` last until then, and end the \
+         arrivals with a `schedule`)",
+        Text::fault(&work.fault.id, work.fault.kind),
+        work.end_of_fault
+    );
+    Some(MissingWork { count: work.count as u64, blocks_others: true, could_go_on: false, words })
 }
 
 /// Returns the poison messages that reached the judged services only because the end of the load healed them.

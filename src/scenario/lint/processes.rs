@@ -57,19 +57,25 @@ fn modelled_setting(service: &ServiceSpec) -> Option<&'static str> {
     }
 }
 
-/// Checks that each expectation `script` names a service that has this check.
+/// Checks that each expectation about processes names such a service, and that this has the check of a `script`.
 pub(crate) fn check_scripts(scenario: &Scenario, problems: &mut Problems) {
     for clause in scenario.hypothesis.clauses() {
-        let JudgedBy::Script(script) = &clause.what.judged_by else { continue };
-
         let service =
             scenario.services.iter().find(|it| clause.subject.as_ref().is_some_and(|of| of.value == it.name));
-        let refusal = match service.and_then(|service| service.what.declaration().external()) {
-            Some(external) => external.refuses_script(&script.value),
-            None => Some("a script needs \"of\", with the name of a service that runs real processes".to_owned()),
+        let external = service.and_then(|service| service.what.declaration().external());
+
+        let (place, refusal) = match (&clause.what.judged_by, external) {
+            (JudgedBy::Script(script), Some(external)) => (&script.place, external.refuses_script(&script.value)),
+            (JudgedBy::Script(script), None) => (&script.place, Some(lack_of_processes("a script"))),
+            (JudgedBy::Exits(limit), None) => (&limit.place, Some(lack_of_processes("\"exits\""))),
+            _ => continue,
         };
         if let Some(reason) = refusal {
-            problems.add(Problem::new(&script.place, reason));
+            problems.add(Problem::new(place, reason));
         }
     }
+}
+
+fn lack_of_processes(expectation: &str) -> String {
+    format!("{expectation} needs \"of\", with the name of a service that runs real processes")
 }

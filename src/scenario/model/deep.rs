@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use partita_host::{End, Sign};
+use partita_host::{DiskFault, End, Sign};
 use partita_kernel::Span;
 use serde_json::Value;
 
@@ -108,6 +108,30 @@ pub(crate) struct DeepRun {
     /// Whether the run has the file's own load, faults and hypothesis.
     pub(crate) only_reorders_tasks: bool,
     pub(crate) walked: Walked,
+}
+
+/// The facts about a file that the tour of a seed needs, and that its drawn scenario no longer has.
+pub(crate) struct TourPlan {
+    /// The place of its seed among those that judge the recovery, or among the others.
+    pub(crate) turn: u64,
+    /// The services that get faults.
+    pub(crate) targets: Vec<TourTarget>,
+    /// The factor on the lengths of faults and waits, in thousandths.
+    pub(crate) stretch: u64,
+    /// The load that follows each recovery, if this seed judges the file's availability after faults.
+    pub(crate) load_after: Option<LoadAfter>,
+}
+
+pub(crate) struct TourTarget {
+    pub(crate) service: usize,
+    /// The errors of disks that the file has for it. Well-known databases mishandle those, so no other service gets them.
+    pub(crate) disk_errors: Vec<DiskFault>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct LoadAfter {
+    pub(crate) operations: u64,
+    pub(crate) interval: Span,
 }
 
 /// The walks that a seed has made before its run.

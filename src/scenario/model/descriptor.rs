@@ -158,6 +158,8 @@ pub(crate) enum JudgedBy {
     Stores(StoreComparison),
     /// The output of the check of this name, from the folder of a program.
     Script(Spanned<String>),
+    /// The exits of a service's real processes, with their largest number.
+    Exits(Spanned<u64>),
 }
 
 /// An expectation that compares stores.
@@ -240,6 +242,7 @@ impl JudgedBy {
             Self::EachService(expectation) => reads_epilogue(expectation),
             // The observations include the figure `lost_writes`.
             Self::Stores(_) | Self::Observations(_) | Self::AgainstStore(..) | Self::Script(_) => true,
+            Self::Exits(_) => false,
             Self::Callers(expectation) => {
                 matches!(
                     expectation,
@@ -255,6 +258,7 @@ impl fmt::Debug for JudgedBy {
         match self {
             Self::EachService(it) | Self::AgainstStore(it, _) | Self::Callers(it) => it.fmt(f),
             Self::Script(name) => name.fmt(f),
+            Self::Exits(limit) => write!(f, "at most {} exits", limit.value),
             Self::Stores(comparison) => comparison.fmt(f),
             Self::Observations(judge) => f.write_str(&judge.expected()),
         }

@@ -58,7 +58,7 @@ impl Clause {
     pub(crate) const fn expectation(&self) -> Option<&Expectation> {
         match &self.what.judged_by {
             JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) | JudgedBy::Callers(it) => Some(it),
-            JudgedBy::Observations(_) | JudgedBy::Stores(_) | JudgedBy::Script(_) => None,
+            JudgedBy::Observations(_) | JudgedBy::Stores(_) | JudgedBy::Script(_) | JudgedBy::Exits(_) => None,
         }
     }
 

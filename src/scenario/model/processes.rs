@@ -1,7 +1,7 @@
 //! The services of a scenario that run unmodified processes, and the faults that cannot apply to them.
 
 use partita_fault::{Effect, NodeEffect, Selector, Which};
-use partita_host::CrashKeeps;
+use partita_host::{CrashKeeps, DiskFault};
 use partita_store::ExternalService;
 
 use crate::model::scenario::Scenario;
@@ -20,13 +20,14 @@ impl Scenario {
         self.external_services().next().is_some()
     }
 
+    /// Whether its real processes get a long wait for their slow work, because no `settle` is a deadline.
+    pub fn waits_for_processes(&self) -> bool {
+        self.has_processes() && !self.settle_is_deadline()
+    }
+
     /// Returns the reason why a fault cannot apply to the processes that it may hit.
     pub(crate) fn refusal_of_effect(&self, effect: &Effect) -> Option<String> {
-        let (targets, effect) = match effect {
-            Effect::Nodes { whom, what } => (whom.clone(), *what),
-            Effect::Staged { stages, program } => (stages.targets(), program.effect()),
-            Effect::Partition { .. } | Effect::Links(_) => return None,
-        };
+        let (targets, effect) = effect_on_nodes(effect)?;
         let (service, _) = self.external_services().find(|(name, _)| self.may_select(&targets, name))?;
 
         let reason = if matches!(targets, Selector::Replicas { which: Which::Leader | Which::Followers, .. }) {
@@ -37,7 +38,18 @@ impl Scenario {
         Some(format!("this fault cannot apply to the real processes of {}: {reason}", quoted(service)))
     }
 
-    fn may_select(&self, selector: &Selector, service: &str) -> bool {
+    /// Whether chaos may draw a fault. Only a hunt follows an error of a real disk by the restart that a sound server may need.
+    pub(crate) fn suits_chaos(&self, effect: &Effect) -> bool {
+        let fails_real_disk = effect_on_nodes(effect).is_some_and(|(targets, effect)| {
+            matches!(
+                effect,
+                NodeEffect::Disk(DiskFault::Errors { .. } | DiskFault::FailedSync { .. } | DiskFault::Full)
+            ) && self.external_services().any(|(name, _)| self.may_select(&targets, name))
+        });
+        !fails_real_disk && self.refusal_of_effect(effect).is_none()
+    }
+
+    pub(crate) fn may_select(&self, selector: &Selector, service: &str) -> bool {
         match selector {
             Selector::Replicas { of, .. } => of == service,
             Selector::Nodes(nodes) => {
@@ -48,14 +60,31 @@ impl Scenario {
     }
 }
 
+pub(crate) fn effect_on_nodes(effect: &Effect) -> Option<(Selector, NodeEffect)> {
+    match effect {
+        Effect::Nodes { whom, what } => Some((whom.clone(), *what)),
+        Effect::Staged { stages, program } => Some((stages.targets(), program.effect())),
+        Effect::Partition { .. } | Effect::Links(_) => None,
+    }
+}
+
+pub(crate) fn wipes_disks(effect: &Effect) -> bool {
+    match effect_on_nodes(effect) {
+        Some((_, NodeEffect::Crash(how) | NodeEffect::Restart { how, .. })) => how.keeps == CrashKeeps::Wiped,
+        _ => false,
+    }
+}
+
 fn obstacle_to(effect: NodeEffect) -> Option<&'static str> {
     match effect {
         NodeEffect::Crash(how) | NodeEffect::Restart { how, .. } => {
             matches!(how.keeps, CrashKeeps::Backup { .. }).then_some("their files have no backups")
         }
-        NodeEffect::Slow { cpu_ppb: UNCHANGED_SPEED_PPB, disk_ppb: UNCHANGED_SPEED_PPB, .. } => None,
+        NodeEffect::Slow { cpu_ppb: UNCHANGED_SPEED_PPB, .. } => None,
         NodeEffect::Slow { .. } => Some("their computation takes no simulated time. Use pauses or latency instead"),
-        NodeEffect::Disk(_) => Some("their disks are not simulated"),
+        NodeEffect::Disk(DiskFault::BitRot { .. } | DiskFault::Misdirection { .. }) => {
+            Some("their disks never damage a sector")
+        }
         NodeEffect::ClockBound { .. } => Some("they read no bound on the error of their clocks"),
         NodeEffect::Panic(_) | NodeEffect::MemoryLimit(_) => {
             Some("only a model dies in this way. Use a crash instead")
@@ -64,7 +93,14 @@ fn obstacle_to(effect: NodeEffect) -> Option<&'static str> {
         | NodeEffect::Upgrade { .. }
         | NodeEffect::Switch { .. }
         | NodeEffect::Errors(_) => Some("their settings cannot change during a run"),
-        NodeEffect::Pause
+        NodeEffect::Disk(
+            DiskFault::Errors { .. }
+            | DiskFault::FailedSync { .. }
+            | DiskFault::Full
+            | DiskFault::Slow { .. }
+            | DiskFault::Stall,
+        )
+        | NodeEffect::Pause
         | NodeEffect::ClockOffset { .. }
         | NodeEffect::ClockDrift(_)
         | NodeEffect::ClockStep { .. }

@@ -15,7 +15,7 @@ use partita_store::{HealthChecks, ServiceProperties};
 
 use crate::model::client::WrittenClient;
 use crate::model::controls::Control;
-use crate::model::deep::{DeepRun, DeepSearch};
+use crate::model::deep::{DeepRun, DeepSearch, TourPlan};
 use crate::model::deployable::Deployable;
 use crate::model::expected_verdict::ExpectedVerdict;
 use crate::model::faults::{Chaos, Generator, Heal};
@@ -131,6 +131,8 @@ pub struct Scenario {
     pub(crate) deep: Option<Arc<DeepSearch>>,
     /// Present if a deep search has drawn this scenario.
     pub(crate) deep_run: Option<DeepRun>,
+    /// Present if the faults, the operations and the duration are decided during the run.
+    pub(crate) tour: Option<Arc<TourPlan>>,
     /// The code that the probe of that search could not simulate. A library may try a thread only once, and fail quietly ever after.
     pub(crate) refusal_in_probe: Option<partita_host::End>,
     /// The points of `Context::maybe` that are switched on.
@@ -150,6 +152,10 @@ pub(crate) struct RunContext {
     pub(crate) cleared_faults: BTreeMap<usize, BTreeSet<usize>>,
     /// The number of expectations at the end of the hypothesis that do not count for the verdict.
     pub(crate) audit_checks: usize,
+    /// Whether real processes get only the short wait for their slow work.
+    pub(crate) waits_briefly: bool,
+    /// For the ids of some faults, the crash site at which each starts instead of its instant, and how much sooner that may be.
+    pub(crate) aims: BTreeMap<String, (String, Span)>,
 }
 
 #[derive(Clone)]
@@ -204,6 +210,13 @@ impl Scenario {
     #[must_use]
     pub const fn cancelled_by(mut self, flag: &'static AtomicBool) -> Self {
         self.context.cancelled = Some(flag);
+        self
+    }
+
+    /// Returns this scenario with a wait of only a few seconds for the slow work of real processes. Its refutations need a confirmation.
+    #[must_use]
+    pub const fn waiting_briefly(mut self) -> Self {
+        self.context.waits_briefly = true;
         self
     }
 
@@ -390,6 +403,13 @@ impl Scenario {
     #[must_use]
     pub fn with_cleared_faults(mut self, cleared_faults: BTreeMap<usize, BTreeSet<usize>>) -> Self {
         self.context.cleared_faults = cleared_faults;
+        self
+    }
+
+    /// Returns this scenario with faults that wait for crash sites. The resolved scenario of its run has their instants.
+    #[must_use]
+    pub fn with_aims(mut self, aims: BTreeMap<String, (String, Span)>) -> Self {
+        self.context.aims = aims;
         self
     }
 

@@ -8,7 +8,7 @@ mod doubts;
 mod dropped;
 mod fates;
 mod figures;
-mod final_reads;
+pub(crate) mod final_reads;
 mod further_parts;
 mod generated_writes;
 mod jobs;

@@ -8,13 +8,14 @@ use partita_fault::{FaultReport, Injector};
 use partita_host::{End, Footprint, MisuseLog, NodeId, NodeSet, Simulation, SpanTrees};
 use partita_kernel::{Span, Time};
 use partita_load::{History, Recording};
-use partita_store::{ExternalRun, ScriptRun};
+use partita_store::ExternalRun;
 
 use crate::model::hypothesis::Hypothesis;
 use crate::model::memory::ExpectedLoad;
 use crate::model::observations::BatchProgress;
 use crate::model::revision::ForeignFailure;
 use crate::model::scenario::{Home, Scenario};
+use crate::observe::aftermath::Aftermath;
 use crate::observe::guard_uses::{GuardUse, guard_uses};
 use crate::observe::{batches, demand};
 use crate::run::active::{ActiveRun, Draws, RunStage};
@@ -22,6 +23,7 @@ use crate::run::ending::Ending;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::load_ends::LoadEnds;
 use crate::run::open_work::OpenWork;
+use crate::run::overtime::HinderedWork;
 use crate::run::reach::Reach;
 use crate::run::recovery::lost_machines;
 use crate::run::settling::Settling;
@@ -50,8 +52,8 @@ pub(crate) struct FinishedRun<'a> {
     /// The end of the window for figures of work. It leaves out the final reads, unless other work went on beside them.
     pub(crate) end_of_work: Time,
     pub(crate) load_ends: LoadEnds,
-    /// The work that was open when the faults healed, if that may have cut a written `for` short.
-    pub(crate) work_at_healing: Vec<OpenWork>,
+    /// The work whose fault was cut short by a limit of the overtime.
+    pub(crate) spared_work: Vec<HinderedWork>,
     /// The span trees of the requests, if the run kept them.
     pub(crate) spans: Option<SpanTrees>,
     /// Whether they go on until the end of the epilogue's first part.
@@ -69,8 +71,9 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) lost_machines: NodeSet,
     pub(crate) ending: Ending,
     pub(crate) processes: Option<Arc<dyn ExternalRun>>,
-    /// The results of the checks from the folders of programs.
-    pub(crate) scripts: Vec<ScriptRun>,
+    /// The system calls of the processes until the end of `settle`.
+    pub(crate) system_calls: u64,
+    pub(crate) aftermath: Aftermath,
     pub(crate) reach: Reach,
     pub(crate) life_cycles: LifeCycles,
     /// The results of the probes for liveness, if the hypothesis asked for them.
@@ -124,7 +127,7 @@ impl<'a> FinishedRun<'a> {
             ending: Ending { sealed, has_deadline, open_work, epilogue: None, is_cut_short: ended_early.is_some() },
             end_of_work: if active.has_work_at_final_reads { Time::MAX } else { final_reads_start },
             load_ends: active.load_ends,
-            work_at_healing: active.work_at_healing,
+            spared_work: active.spared_work,
             lost_machines,
             overdue: overdue.filter(|&(_, at)| windows.contains(Phase::Always, at)).collect(),
             final_reads: final_reads.len(),
@@ -133,8 +136,9 @@ impl<'a> FinishedRun<'a> {
             unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
             batches: batches::progress(scenario, &recording, now),
             figures: OnceCell::new(),
+            system_calls: active.processes.as_ref().map_or(0, |it| it.system_calls()),
             processes: active.processes,
-            scripts: Vec::new(),
+            aftermath: Aftermath::default(),
             seed: active.seed,
             draws: active.draws,
             settle: active.settle,

@@ -1,5 +1,6 @@
 //! The evidence and the figures of a finished run.
 
+pub(crate) mod aftermath;
 pub(crate) mod batches;
 pub(crate) mod copies;
 pub(crate) mod coverage;
@@ -7,6 +8,7 @@ pub(crate) mod demand;
 pub(crate) mod elections;
 pub(crate) mod endpoints;
 pub(crate) mod evidence;
+mod exits;
 pub(crate) mod exposure;
 pub(crate) mod figures;
 pub(crate) mod finished;
@@ -21,6 +23,7 @@ pub(crate) mod outages;
 pub(crate) mod resolve;
 pub(crate) mod rollouts;
 pub(crate) mod route_state;
+pub(crate) mod sites;
 pub(crate) mod store_contents;
 pub(crate) mod survey;
 pub(crate) mod write_ids;

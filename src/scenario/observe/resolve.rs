@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use partita_fault::{Effect, Fault, Keep, LinkEffect, Start};
 use partita_host::{MessageDeed, MessageFault, NodeId};
 
-use crate::format::faults::explicit;
+use crate::format::faults::{entry_of_tour, explicit};
 use crate::model::faults::is_of;
 use crate::model::scenario::state_deadline;
 use crate::observe::finished::FinishedRun;
@@ -21,6 +21,9 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     // The schema path is relative to the original file, and the resolved file is stored elsewhere.
     resolved.as_object_mut().and_then(|resolved| resolved.shift_remove("$schema"));
     resolved["seed"] = json!(seed);
+    if scenario.tour.is_some() {
+        resolved["duration"] = json!(scenario.duration.to_string());
+    }
     if run.settle != scenario.settle {
         resolved["settle"] = json!(run.settle.to_string());
     }
@@ -37,8 +40,9 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
         }
         resolved["faults"].as_array_mut().into_iter().for_each(|faults| faults.extend(entries.iter().cloned()));
     }
-    // The messages that an exploration delayed come last in the plan.
-    let late: Vec<_> = generated.filter_map(|fault| message_entry(fault, &name)).collect();
+    // The faults of a tour, and the messages that an exploration has delayed, come last in the plan.
+    let late: Vec<_> =
+        generated.filter_map(|fault| message_entry(fault, &name).or_else(|| entry_of_tour(fault))).collect();
     resolved["faults"].as_array_mut().into_iter().for_each(|faults| faults.extend(late.iter().cloned()));
     for point in points {
         resolved["maybe"][point.name.as_str()] = point.entry();

@@ -62,9 +62,17 @@ pub(crate) struct LastReads {
     /// The answers, as if each came from a replica.
     pub(crate) answers: LiveReplicas,
     pub(crate) objects: BTreeMap<Key, ReadObject>,
+    /// The answers that have come from the store's own replicas, by those replicas.
+    pub(crate) of_replicas: LiveReplicas,
+    /// The objects that were asked of the store itself, and for which a replica gave no answer.
+    pub(crate) incomplete: Vec<Key>,
 }
 
 impl LastReads {
+    pub(crate) fn divergent_objects(&self, history: &History) -> Vec<Key> {
+        self.of_replicas.diverged_as_asked(history).into_iter().map(|divergence| divergence.key).collect()
+    }
+
     /// Whether an object was asked for in vain.
     pub(crate) fn has_no_answer_for(&self, key: Key) -> bool {
         self.objects.contains_key(&key) && !self.answers.shows(key)

@@ -70,7 +70,7 @@ impl PlannedWindow {
         active.simulation.record_excerpt(Excerpt::new(self.from, self.room, slice, self.length_of_run));
 
         let mut peaks = GaugePeaks::new(slice_width);
-        active.drive(|active| {
+        super::driving::drive(&mut active, |active| {
             let step = active.next_step();
             watch(active.simulation.now());
             if active.simulation.footprint().trace > MOST_READINGS {

@@ -1,10 +1,11 @@
 //! A run in progress: the simulation, and the faults and clients that act on it.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use partita_check::Recovery;
-use partita_fault::{Fault, Injector};
-use partita_host::{End, NodeId, NodeSet, Simulation, Step, class};
+use partita_fault::Injector;
+use partita_host::{End, NodeId, NodeSet, Sign, Simulation, Step, class};
 use partita_kernel::{Span, Streams, Time};
 use partita_load::Load;
 use partita_store::{Crashes, ExternalRun};
@@ -22,6 +23,7 @@ use crate::run::grace::Grace;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::load_ends::LoadEnds;
 use crate::run::open_work::OpenWork;
+use crate::run::overtime::{HinderedWork, Overtime};
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
 use crate::run::recovery::{Probing, freeze, lost_machines};
@@ -34,6 +36,7 @@ const END_OF_LOAD: u64 = 0;
 const END_OF_RUN: u64 = 1;
 const END_OF_RECOVERY: u64 = 2;
 const END_OF_DRAIN: u64 = 3;
+const LOOK_IN_OVERTIME: u64 = 4;
 
 impl Scenario {
     pub(crate) fn draw_chaos(&self, seed: u64) -> Result<Option<DrawnChaos>, RunError> {
@@ -91,13 +94,15 @@ pub(crate) struct ActiveRun<'a> {
     /// Whether work was open when the final reads began.
     pub(crate) has_work_at_final_reads: bool,
     pub(crate) load_ends: LoadEnds,
-    /// The work that was open when the faults healed, if that may have cut a written `for` short.
-    pub(crate) work_at_healing: Vec<OpenWork>,
+    /// The work whose fault was cut short by a limit of the overtime.
+    pub(crate) spared_work: Vec<HinderedWork>,
     /// The replicas that `heal` has stopped because they are outside the core.
     pub(crate) frozen: Vec<NodeId>,
     pub(crate) life_cycles: LifeCycles,
     pub(crate) expected: ExpectedLoad,
     pub(crate) processes: Option<Arc<dyn ExternalRun>>,
+    /// The place for the scenario that takes over once a tour has decided the duration.
+    pub(crate) scenario_after_tour: Option<&'a OnceCell<Scenario>>,
 }
 
 /// The random choices that the seed made before the run started.
@@ -115,8 +120,12 @@ pub(crate) struct Draws {
 /// The stages of a run, in their order.
 #[derive(Clone)]
 pub(crate) enum RunStage {
+    /// A tour adds operations and faults. It looks at the run after each event, and at this time.
+    Tour { next_look: Time },
     /// The clients generate the load of the scenario.
     Load,
+    /// The faults have healed, except for those whose `for` still matters to a backlog.
+    Overtime(Overtime),
     /// The faults have healed, except for rollouts that still drain a replica. The deadlines of `liveness` and `settle` do not count yet.
     Healing,
     /// Everything has healed, and clients probe for liveness.
@@ -132,7 +141,7 @@ impl RunStage {
         let others = match self {
             Self::Recovery(probing) => Some(&mut probing.load),
             Self::Settling(settling) => settling.load(),
-            Self::Load | Self::Healing => None,
+            Self::Tour { .. } | Self::Load | Self::Overtime(_) | Self::Healing => None,
         };
         others.filter(|_| !is_meant(load)).unwrap_or(load)
     }
@@ -202,16 +211,24 @@ impl<'a> ActiveRun<'a> {
             first += count;
         }
 
-        let end = Time::ZERO + scenario.duration;
-        let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
-        simulation.plan_periods(&window_ends, [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
-        simulation.note_last_work_from(end);
+        for (id, (site, lead)) in &scenario.context.aims {
+            injector.aim(id, Sign::Reached(site.clone()), *lead, Time::ZERO + scenario.duration);
+        }
+
         let notifying = (0..scenario.services.len()).filter(|&service| scenario.notifies(service));
         let notifying = notifying.flat_map(|service| simulation.replicas(&scenario.services[service].name)).collect();
         simulation.measure_calls(notifying);
         let caches = scenario.services.iter().filter(|service| service.what.declaration().is_cache());
         simulation.measure_caches(caches.flat_map(|service| simulation.replicas(&service.name)).collect());
-        simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
+        let stage = if scenario.tour.is_some() {
+            load.stop_at(Time::MAX);
+            (0..scenario.clients.len() as u32).for_each(|client| load.send_on_demand(client));
+            simulation.plan_periods(&[], [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
+            RunStage::Tour { next_look: Time::ZERO }
+        } else {
+            plan_end_of_load(scenario, &mut simulation);
+            RunStage::Load
+        };
         injector.schedule(&mut simulation);
         load.schedule(&mut simulation);
         let life_cycles = LifeCycles::begin(scenario, &drained, seed, &mut simulation);
@@ -225,7 +242,7 @@ impl<'a> ActiveRun<'a> {
             draws: Draws { generated, description, points },
             load,
             reach,
-            stage: RunStage::Load,
+            stage,
             drain_deadline: scenario.drain_deadline(),
             recovery: None,
             comparison: None,
@@ -234,12 +251,23 @@ impl<'a> ActiveRun<'a> {
             resent_by: Time::ZERO,
             has_work_at_final_reads: false,
             load_ends: LoadEnds::default(),
-            work_at_healing: Vec::new(),
+            spared_work: Vec::new(),
             frozen: Vec::new(),
             life_cycles,
             expected,
             processes,
+            scenario_after_tour: None,
         })
+    }
+
+    /// Goes on from a tour as if the scenario had always had this duration.
+    pub(crate) fn end_tour(&mut self, duration: Span) {
+        let place = self.scenario_after_tour.expect("a tour has a place for its scenario");
+        self.scenario = place.get_or_init(|| Scenario { duration, ..self.scenario.clone() });
+        self.drain_deadline = self.scenario.drain_deadline();
+        self.load.stop_at(Time::ZERO + duration);
+        self.stage = RunStage::Load;
+        plan_end_of_load(self.scenario, &mut self.simulation);
     }
 
     /// Keeps as little as possible, for a repeat of a run that will not be judged.
@@ -249,7 +277,7 @@ impl<'a> ActiveRun<'a> {
         self.load.omit_keys();
     }
 
-    /// Runs through the load, the recovery and the settling, and returns why the run ended early, if it did. `next_step` is
+    /// Runs through the rest of the load, the recovery and the settling, and returns why the run ended early, if it did. `next_step` is
     /// [`Self::next_step`] or a wrapper around it.
     pub(crate) fn drive(&mut self, mut next_step: impl FnMut(&mut Self) -> Step) -> Option<End> {
         loop {
@@ -280,6 +308,11 @@ impl<'a> ActiveRun<'a> {
                 self.reach.look(&self.simulation);
             }
             Step::Token { class: class::CHECK, token: PROBES } => self.life_cycles.probe(&mut self.simulation),
+            Step::Token { class: class::CHECK, token: LOOK_IN_OVERTIME } => {
+                if let RunStage::Overtime(overtime) = self.stage {
+                    self.heal(overtime);
+                }
+            }
             Step::Token { class: class::CHECK, .. } => {}
             Step::Token { class: class::CLIENT, .. } => {
                 let now = self.simulation.now();
@@ -303,7 +336,7 @@ impl<'a> ActiveRun<'a> {
                 let load = self.stage.load(&mut self.load, |load| load.has_asked(tag));
                 load.answer(&mut self.simulation, client, tag, result, seen);
                 match &mut self.stage {
-                    RunStage::Load | RunStage::Healing => {}
+                    RunStage::Tour { .. } | RunStage::Load | RunStage::Overtime(_) | RunStage::Healing => {}
                     RunStage::Recovery(probing) => probing.advance(&mut self.simulation),
                     RunStage::Settling(settling) => settling.watch_for_overload(&self.simulation),
                 }
@@ -315,7 +348,7 @@ impl<'a> ActiveRun<'a> {
         let is_read =
             if let RunStage::Settling(settling) = &mut self.stage { settling.reads_end(now) } else { false };
         match &self.stage {
-            RunStage::Load if self.is_drained() => self.heal(),
+            RunStage::Load if self.is_drained() => self.heal(Overtime::begin(&self.simulation)),
             RunStage::Healing if !self.injector.has_open_drain() => self.begin_recovery(),
             RunStage::Recovery(probing) if probing.is_over(now) => self.settle(),
             RunStage::Recovery(probing) if now >= probing.deadline => self.extend_or_end_recovery(),
@@ -362,8 +395,14 @@ impl<'a> ActiveRun<'a> {
                 self.follow_grace(look);
                 Step::Ran
             }
+            (&mut RunStage::Tour { next_look }, _) => match self.simulation.next_event() {
+                Some(next) if next > next_look => Step::Ran,
+                _ => self.simulation.run_one(),
+            },
             (RunStage::Load, _) if self.simulation.now() >= Time::ZERO + self.scenario.duration => self.drain(),
-            (RunStage::Load | RunStage::Healing | RunStage::Recovery(_), _) => self.simulation.run(),
+            (RunStage::Load | RunStage::Overtime(_) | RunStage::Healing | RunStage::Recovery(_), _) => {
+                self.simulation.run()
+            }
         }
     }
 
@@ -379,23 +418,25 @@ impl<'a> ActiveRun<'a> {
         }
     }
 
-    fn heal(&mut self) {
+    /// Heals the faults, or during the overtime all that hinder no work.
+    fn heal(&mut self, overtime: Overtime) {
         let Self { scenario, seed, simulation, .. } = self;
-        if scenario.heal == Heal::Core {
+        let mut next_look = None;
+        let mut hindering = Vec::new();
+        if scenario.heal != Heal::Nothing {
+            self.spared_work = HinderedWork::all(scenario, simulation, &self.injector);
+            next_look = overtime.next_look(simulation, &self.spared_work);
+        }
+
+        if next_look.is_some() {
+            hindering.extend(self.spared_work.drain(..).map(|work| work.fault.id));
+        } else if scenario.heal == Heal::Core {
             let lost = lost_machines(&self.injector.report(simulation));
             self.frozen = freeze(simulation, scenario, *seed, &lost);
         }
         if scenario.heal != Heal::Nothing {
-            let may_outlast = |fault: &Fault| {
-                let end = fault.lasts.map(|lasts| fault.start.instant().map_or(Time::MAX, |start| start + lasts));
-                !fault.may_miss && end > Some(simulation.now())
-            };
-            if scenario.plan.faults.iter().any(may_outlast) {
-                self.work_at_healing = open_work(scenario, simulation, &self.injector);
-            }
-
             simulation.split_period();
-            self.injector.heal_all(simulation);
+            self.injector.heal_all_except(simulation, &hindering);
             self.resent_by = simulation.last_retransmission();
             self.life_cycles.notice_starts(simulation);
         }
@@ -403,7 +444,10 @@ impl<'a> ActiveRun<'a> {
         self.load.follow_surges(simulation);
         self.follow_clients();
 
-        if self.scenario.heal != Heal::Nothing && self.injector.has_open_drain() {
+        if let Some(look) = next_look {
+            self.simulation.schedule_token(look, class::CHECK, LOOK_IN_OVERTIME);
+            self.stage = RunStage::Overtime(overtime);
+        } else if self.scenario.heal != Heal::Nothing && self.injector.has_open_drain() {
             self.stage = RunStage::Healing;
         } else {
             self.begin_recovery();
@@ -502,6 +546,14 @@ impl<'a> ActiveRun<'a> {
             self.schedule_end();
         }
     }
+}
+
+fn plan_end_of_load(scenario: &Scenario, simulation: &mut Simulation) {
+    let end = Time::ZERO + scenario.duration;
+    let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
+    simulation.plan_periods(&window_ends, [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
+    simulation.note_last_work_from(end);
+    simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
 }
 
 fn open_work(scenario: &Scenario, simulation: &Simulation, injector: &Injector) -> Vec<OpenWork> {

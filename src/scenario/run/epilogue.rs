@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 use partita_fault::Injector;
 use partita_host::{End, NodeId, NodeSet, Simulation, SpanTrees, Step, class};
 use partita_kernel::{Span, Time};
+use partita_store::ExternalRun;
 
 use crate::model::faults::Heal;
 use crate::model::indices::ServiceIndex;
@@ -20,8 +21,9 @@ use crate::run::life_cycles::LifeCycles;
 use crate::run::open_work::OpenWork;
 use crate::run::prober::PROBES;
 use crate::run::recovery::thaw;
-use crate::run::repeated_reads::{ObjectsToRead, ROUNDS, RepeatedReads};
+use crate::run::repeated_reads::{ObjectsToRead, RepeatedReads};
 use crate::run::replica_set::SCALE;
+use crate::run::rounds::Rounds;
 use crate::run::settling::has_final_reads;
 use crate::run::stuck_calls::{has_long_call_in_progress, is_hopeless};
 use crate::run::system_state::SystemState;
@@ -63,9 +65,10 @@ pub(crate) struct ActiveEpilogue<'a> {
     pub(crate) frozen: &'a [NodeId],
     pub(crate) lost_machines: &'a NodeSet,
     pub(crate) awaited_services: AwaitedServices<'a>,
-    /// Returns the objects whose last reads were not answered, or lack an acknowledged write.
+    /// Returns the objects whose last reads were not answered, lack an acknowledged write, or may still change a verdict.
     pub(crate) unconfirmed_objects: &'a dyn Fn(&SystemState) -> ObjectsToRead,
     pub(crate) repeated_reads: RepeatedReads,
+    pub(crate) processes: Option<&'a dyn ExternalRun>,
     /// Is called on entering and on leaving the code in which a panic refutes the run.
     pub(crate) is_simulating: fn(bool),
 }
@@ -369,16 +372,14 @@ impl ActiveEpilogue<'_> {
 
     /// Reads the unconfirmed objects in rounds, until none is left or the last round is over.
     fn repeat_final_reads(&mut self) -> Result<(), End> {
-        let start = self.simulation.now();
-        let last_round = start + ROUNDS[ROUNDS.len() - 1];
-
-        for round in ROUNDS.map(|time| start + time) {
-            // Reads that time out may outlast several rounds.
-            if round < self.simulation.now() && round < last_round {
-                continue;
+        let mut rounds = Rounds::new(self.scenario, self.processes, self.simulation.now());
+        while let Some(round) = rounds.next(&mut self.simulation) {
+            let unconfirmed = self.objects_to_read();
+            if unconfirmed.is_empty() {
+                break;
             }
 
-            for objects in self.objects_to_read() {
+            for objects in unconfirmed {
                 let at = round.max(self.simulation.now());
                 let Some(deadline) = self.repeated_reads.begin(self.scenario, &mut self.simulation, objects, at)
                 else {
@@ -410,11 +411,15 @@ impl ActiveEpilogue<'_> {
             scaling = scaling.max(service.operated.scale.as_ref().map_or(Span::ZERO, |it| it.value.time_of_step()));
         }
 
+        // Real processes get their time in the rounds of the final reads.
+        let is_real = |&index: &ServiceIndex| scenario.service(index).what.declaration().external().is_some();
+        let settle = if !awaited.is_empty() && awaited.iter().all(is_real) { Span::ZERO } else { self.settle };
+
         Waits {
             at_stores: self
                 .simulation
                 .longest_pending_wait(&stores)
-                .max(self.settle)
+                .max(settle)
                 .clamp(known.at_stores, LONGEST_BOUND),
             upstream: self
                 .simulation
@@ -466,7 +471,7 @@ fn times_of_looks() -> impl Iterator<Item = Span> {
 }
 
 /// Returns the time of the next look at open work. That costs no pass over the history, so it comes at most an eighth later.
-fn next_look_at_work(elapsed: Span) -> Span {
+pub(super) fn next_look_at_work(elapsed: Span) -> Span {
     let millis = elapsed.as_nanos() / 1_000_000;
     let step = if millis < 10_000 { 100 } else { 1_000 };
     Span::from_millis((millis + millis / 8).max(millis + step) / step * step)

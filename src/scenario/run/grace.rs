@@ -116,6 +116,11 @@ fn longest_wait(scenario: &Scenario, simulation: &mut Simulation, service: Servi
 /// Whether no replica of a service is still starting, and each of its groups has the leader that it needs.
 fn is_serving(scenario: &Scenario, state: &SystemState, service: ServiceIndex) -> bool {
     let spec = scenario.service(service);
+    if spec.what.declaration().external().is_some() {
+        // A real server that keeps exiting has a wait of its own.
+        return true;
+    }
+
     let replicas = state.replicas(service);
     let is_starting = |replica: &ReplicaState| {
         replica.process == ProcessState::NotReady

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{Key, Simulation, Step, class};
-use partita_kernel::{Span, Time};
+use partita_kernel::Time;
 use partita_load::{Load, Outcome};
 
 use crate::model::indices::ServiceIndex;
@@ -13,17 +13,6 @@ use crate::model::scenario::Scenario;
 use crate::run::clients::later_load;
 use crate::run::settling::{number_of_load, reader, scripted};
 use crate::run::system_state::RepeatedAnswers;
-
-/// The times of the rounds after the first look. The last one is made even if the others have taken longer.
-pub(crate) const ROUNDS: [Span; 7] = [
-    Span::ZERO,
-    Span::from_secs(1),
-    Span::from_secs(3),
-    Span::from_secs(7),
-    Span::from_secs(15),
-    Span::from_secs(30),
-    Span::from_secs(60),
-];
 
 /// Some objects, by the service through which the final reads have asked for them.
 pub(crate) type ObjectsToRead = BTreeMap<ServiceIndex, BTreeSet<Key>>;
@@ -82,9 +71,10 @@ impl RepeatedReads {
     /// Gives up the reads that are still open, and notes the answers of the others.
     pub(super) fn finish(&mut self, now: Time) {
         let Some(OpenReads { service, load, .. }) = self.open.take() else { return };
-        for read in load.finish(now).history.operations {
-            if let (Some(key), false, Outcome::Ok(value)) = (read.request.key(), read.is_degraded(), read.outcome) {
-                self.answers.entry((service, key)).or_default().push(value);
+        let recording = load.finish(now);
+        for (place, read) in recording.history.operations.iter().enumerate() {
+            if let (Some(key), false, Outcome::Ok(value)) = (read.request.key(), read.is_degraded(), &read.outcome) {
+                self.answers.entry((service, key)).or_default().push((recording.replica_of(place), value.clone()));
             }
         }
     }

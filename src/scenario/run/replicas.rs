@@ -23,6 +23,12 @@ pub(crate) fn live_replicas<'r>(
 ) -> Option<LiveReplicas> {
     let holder = StoreIndex(scenario.holder(store.0));
     let service = scenario.service(holder);
+
+    // Only a live replica tells that it hides its objects, but real processes always do.
+    if service.what.declaration().external().is_some() {
+        return None;
+    }
+
     let live = data_replicas(service, state.replicas(holder))
         .filter(|replica| replica.is_up() && !left_out.contains(replica.node));
     let reports: Reports =

@@ -36,11 +36,12 @@ pub(super) const fn number_of_load(earlier_loads: usize) -> u32 {
 }
 
 /// Whether a run ends with final reads. By default they stand in for the objects that a store does not show.
-pub(super) fn has_final_reads(scenario: &Scenario, simulation: &Simulation) -> bool {
+pub(crate) fn has_final_reads(scenario: &Scenario, simulation: &Simulation) -> bool {
     let hides_objects = |&store: &usize| {
         let live = simulation.replicas(&scenario.services[store].name).filter(|&node| simulation.is_up(node));
         let mut views = live.map(|node| simulation.inspect(node)).peekable();
-        views.peek().is_some() && views.all(|view| view.hides_objects)
+        let is_process = scenario.services[store].what.declaration().external().is_some();
+        is_process || views.peek().is_some() && views.all(|view| view.hides_objects)
     };
     scenario.final_reads || scenario.possibly_opaque_stores.iter().any(hides_objects)
 }

@@ -15,8 +15,9 @@ use crate::model::scenario::Scenario;
 /// The key, version and value of each object on a replica.
 pub(crate) type Entries = Vec<(Key, u64, Value)>;
 
-/// For each object that was read again through a service, the values of the latest round. There are none if no read was answered.
-pub(crate) type RepeatedAnswers = BTreeMap<(ServiceIndex, Key), Vec<Value>>;
+/// For each object that was read again through a service, the values of the latest round with the replicas that gave them. There are
+/// none if no read was answered.
+pub(crate) type RepeatedAnswers = BTreeMap<(ServiceIndex, Key), Vec<(Option<NodeId>, Value)>>;
 
 #[derive(Clone)]
 pub(crate) struct SystemState {

@@ -5,10 +5,10 @@
 
 use syscalls::Sysno;
 
-use crate::failure::{Result, refuse};
+use crate::failure::{Result, Unsupported, refuse};
 use crate::machine::Machine;
 use crate::machine::clock::Deadline;
-use crate::machine::thread::{Interest, Reason};
+use crate::machine::thread::{Interest, Reason, State};
 use crate::sys::Pid;
 use crate::sys::tracee::{Registers, Tracee};
 
@@ -34,12 +34,19 @@ pub enum Outcome {
         result: i64,
         nanos: u64,
     },
+    /// As `AnswerAfter`, for a thread that has nothing to do but ask again.
+    Yield {
+        result: i64,
+        nanos: u64,
+    },
     /// The kernel performs the call, which cannot block and whose result needs no correction.
     Pass,
     /// As `Pass`, for a call that creates, replaces or ends a thread.
     Proceed,
     /// The thread makes the call again, for the rest of its bytes.
     Repeat,
+    /// The thread makes the call again once it has left this state.
+    Postpone(State),
     Wait {
         reason: Reason,
         result_at_deadline: i64,
@@ -59,6 +66,8 @@ pub struct Call {
     pub deadline: Option<Deadline>,
     /// The bytes that earlier parts of a long write or read have moved.
     pub transferred: u64,
+    /// Whether a slow disk has already held it up.
+    pub was_delayed: bool,
     pub is_executed: bool,
     /// The code with which the kernel has declined to wait.
     pub restart_code: Option<i64>,
@@ -79,7 +88,7 @@ impl Call {
     pub fn at_stop(tracee: Tracee, process: Pid, repeated: Option<&Self>) -> Result<Self> {
         let registers = tracee.registers()?;
         let Some(number) = Sysno::new(registers.orig_rax as usize) else {
-            return refuse(format!("made the unknown system call {}", registers.orig_rax));
+            return refuse(Unsupported::UnknownCall(registers.orig_rax));
         };
         let repeated = repeated.filter(|earlier| earlier.number == number);
         Ok(Self {
@@ -89,6 +98,7 @@ impl Call {
             arguments: [registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9],
             deadline: repeated.and_then(|earlier| earlier.deadline),
             transferred: repeated.map_or(0, |earlier| earlier.transferred),
+            was_delayed: repeated.is_some_and(|earlier| earlier.was_delayed),
             is_executed: false,
             restart_code: None,
             registers,
@@ -140,7 +150,7 @@ impl Call {
 impl Machine {
     /// Lets the kernel perform a call that cannot block, and returns its result.
     pub fn execute(&mut self, call: &mut Call) -> Result<i64> {
-        debug_assert!(!call.is_executed);
+        assert!(!call.is_executed, "the kernel performs a call once");
         call.is_executed = true;
         self.step(call.tracee)?;
         Ok(call.tracee.registers()?.rax as i64)
@@ -154,15 +164,15 @@ impl Machine {
         Ok(call.restart_code.is_none().then_some(result))
     }
 
-    pub const fn wait_in_kernel(&self, interest: Interest, result_at_deadline: i32) -> Outcome {
+    pub const fn wait_in_kernel(&self, interest: Interest, result_at_deadline: i64) -> Outcome {
         let reason = Reason::Kernel { interest, activity: self.activity };
-        Outcome::Wait { reason, result_at_deadline: result_at_deadline as i64 }
+        Outcome::Wait { reason, result_at_deadline }
     }
 
     /// Makes a thread that has just finished a system call perform a further one, and returns its result.
     pub fn inject(&mut self, tracee: Tracee, number: Sysno, arguments: &[u64]) -> Result<i64> {
         let original = tracee.registers()?;
-        let [code] = tracee.read_words(original.rip)?;
+        let code: u64 = tracee.read_value(original.rip)?;
         tracee.patch_code(original.rip, code & !0xffff | u64::from(u16::from_le_bytes(SYSCALL_INSTRUCTION)))?;
         let mask = tracee.replace_signal_mask(u64::MAX)?;
         let injected = with_call(&original, number, arguments);

@@ -10,7 +10,7 @@ use nix::sys::socket::{SockaddrStorage, getsockname};
 use nix::sys::stat::{FileStat, fstat, makedev};
 
 use super::call::Call;
-use crate::failure::{Failure, Result};
+use crate::failure::{Errno, Failure, Result};
 use crate::machine::{Channel, Machine};
 use crate::sys;
 
@@ -38,6 +38,11 @@ pub struct Descriptor {
 }
 
 impl Descriptor {
+    /// Describes a file that the tracer has found by its path.
+    pub fn of_file(copy: OwnedFd) -> Result<Self> {
+        Ok(Self { metadata: fstat(&copy)?, copy, kind: DescriptorKind::File })
+    }
+
     pub fn is_blocking(&self) -> Result<bool> {
         Ok(fcntl(&self.copy, FcntlArg::F_GETFL)? & libc::O_NONBLOCK == 0)
     }
@@ -50,7 +55,7 @@ impl Descriptor {
 impl Machine {
     pub fn descriptor(&self, call: &Call, number: i32) -> Result<Descriptor> {
         let copy = match sys::copy_descriptor(self.processes[&call.process].handle.as_fd(), number) {
-            Err(error) if error.raw_os_error() == Some(libc::EBADF) => return Err(Failure::Errno(libc::EBADF)),
+            Err(error) if error.raw_os_error() == Some(libc::EBADF) => return Err(Failure::Errno(Errno::EBADF)),
             other => other?,
         };
         let metadata = fstat(&copy)?;

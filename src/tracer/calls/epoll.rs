@@ -5,7 +5,7 @@
 use std::os::fd::{AsFd, OwnedFd};
 
 use super::call::{Call, Outcome, RESTART_UNLESS_HANDLED};
-use crate::failure::{Failure, Result, forwarded};
+use crate::failure::{Failure, Result, error_result, forwarded};
 use crate::machine::Machine;
 use crate::machine::clock::Deadline;
 use crate::machine::thread::{Reason, State};
@@ -55,7 +55,7 @@ impl Machine {
 
         let result = match take_events(&wait.call, &epoll.instance) {
             Ok(0) => return Ok(false),
-            Err(Failure::Errno(errno)) => -i64::from(errno),
+            Err(Failure::Errno(errno)) => error_result(errno),
             other => other?,
         };
         self.finish_wait(tracee, result)?;

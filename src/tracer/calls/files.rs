@@ -1,44 +1,62 @@
-//! The calls that open and change files.
+//! The calls that open files, change their content, and sync them.
 
-use std::ffi::OsStr;
-use std::fs;
-use std::os::fd::OwnedFd;
-use std::os::unix::ffi::OsStrExt;
-use std::path::PathBuf;
+use std::fs::{self, File};
+use std::ops::Range;
+use std::os::unix::fs::FileExt;
+use std::path::Path;
 
-use nix::fcntl::{FcntlArg, OFlag, OpenHow, ResolveFlag, fcntl, openat2};
-use nix::sys::stat::{FileStat, fstat};
+use nix::fcntl::{FcntlArg, fcntl};
+use nix::sys::stat::fstat;
 use nix::unistd::{Whence, lseek};
 use syscalls::Sysno;
 
+use super::Descriptor;
 use super::call::{Call, Outcome};
-use super::{Descriptor, SYNC_NANOS};
-use crate::failure::{Result, fail, forwarded, refuse};
+use crate::disk::{Change, Inode};
+use crate::failure::{Errno, Result, Unsupported, error_result, fail, forwarded, refuse};
 use crate::machine::Machine;
+use crate::machine::crash_points::name_of_open_file;
+use crate::protocol::DiskCall;
 use crate::sandbox::root::DISK_MEBIBYTES;
+use crate::sys::path_of;
 
 /// Ends the run at a full disk, because the limit is Partita's, and the program must not be blamed for it.
-fn unless_disk_is_full(result: i64) -> Result<i64> {
-    if result == -i64::from(libc::ENOSPC) {
-        return refuse(format!("filled its machine's disk of {DISK_MEBIBYTES} MiB"));
+pub(super) const fn unless_disk_is_full(result: i64) -> Result<i64> {
+    if result == error_result(Errno::ENOSPC) {
+        return refuse(Unsupported::FullDisk { mebibytes: DISK_MEBIBYTES });
     }
     Ok(result)
 }
 
 impl Machine {
-    pub(super) fn open_file(&mut self, call: &mut Call) -> Result<Outcome> {
-        let (path, flags) = match call.number {
-            Sysno::open => (call.arguments[0], call.int(1)),
-            Sysno::openat => (call.arguments[1], call.int(2)),
-            _ => (call.arguments[0], libc::O_CREAT | libc::O_TRUNC),
-        };
+    pub(super) fn is_on_disk(&self, file: &Descriptor) -> bool {
+        file.metadata.st_dev == self.sandbox.device && file.file_type() == libc::S_IFREG
+    }
 
+    pub(super) fn open_file(&mut self, call: &mut Call) -> Result<Outcome> {
+        let [first, second, third, fourth, ..] = call.arguments;
+        let (folder, path, flags, mode) = match call.number {
+            Sysno::open => (libc::AT_FDCWD, first, call.int(1), third),
+            Sysno::openat => (call.int(0), second, call.int(2), fourth),
+            _ => (libc::AT_FDCWD, first, libc::O_WRONLY | libc::O_CREAT | libc::O_TRUNC, second),
+        };
         if let Some(outcome) = self.open_polled_proc_file(call, path, flags)? {
             return Ok(outcome);
         }
 
+        // The disk needs the old content first, so the tracer truncates the file itself. That needs the permission to write.
+        let is_real = flags & libc::O_PATH == 0;
+        let is_writable = is_real && flags & libc::O_ACCMODE != libc::O_RDONLY;
+        let truncates = is_real && flags & libc::O_TRUNC != 0;
+        if truncates && !is_writable {
+            return refuse(Unsupported::Feature("`O_TRUNC` with `O_RDONLY`"));
+        }
+        if truncates {
+            call.replace(Sysno::openat, &[folder as u64, path, (flags & !libc::O_TRUNC) as u64, mode])?;
+        }
+
         // Only a FIFO of the host can make it wait, and that would be a way out of the machine.
-        let Some(result) = self.attempt(call)? else { return fail(libc::EACCES) };
+        let Some(result) = self.attempt(call)? else { return fail(Errno::EACCES) };
         if unless_disk_is_full(result)? < 0 {
             return Ok(Outcome::Answer(result));
         }
@@ -46,21 +64,66 @@ impl Machine {
         let opened = self.descriptor(call, result as i32)?;
         if opened.file_type() == libc::S_IFIFO && opened.metadata.st_dev != self.files.pipe_device {
             self.inject(call.tracee, Sysno::close, &[result as u64])?;
-            return fail(libc::EACCES);
+            return fail(Errno::EACCES);
         }
         if opened.metadata.st_dev == self.files.proc_device {
             return self.replace_proc_file(call, &opened, result, path, flags);
         }
-        if flags & (libc::O_CREAT | libc::O_TRUNC) != 0 {
-            self.activity += 1;
-            self.stamp(&opened.copy, false)?;
+
+        if is_writable && self.is_on_disk(&opened) {
+            self.disk.track(opened.metadata.st_ino, Path::new(&path_of(&opened.copy)))?;
         }
-        if flags & libc::O_TRUNC != 0 {
-            self.sync_at_once(&opened.metadata);
+        let may_create = flags & libc::O_CREAT != 0 || flags & libc::O_TMPFILE == libc::O_TMPFILE;
+        if may_create && self.sandbox.owns(opened.metadata.st_dev) && !self.files.has_times(&opened.metadata) {
+            self.note_new_file(call, &opened)?;
+        } else if truncates && opened.file_type() == libc::S_IFREG {
+            nix::unistd::ftruncate(&opened.copy, 0)?;
+            self.note_change(call, &opened, Change::Resize(0));
         }
         Ok(Outcome::Answer(result))
     }
 
+    fn note_change(&mut self, call: &Call, file: &Descriptor, change: Change) {
+        self.note_modified(&file.metadata);
+        if !self.is_on_disk(file) {
+            return;
+        }
+
+        // No crash can leave anything of a file without a name.
+        if file.metadata.st_nlink > 0 {
+            let name = name_of_open_file(&file.copy);
+            let disk_call = match &change {
+                Change::Write { .. } => DiskCall::Write { file: name, spans_sectors: change.sectors() > 1 },
+                Change::Resize(_) | Change::Erase(_) => DiskCall::Resize { file: name },
+            };
+            self.reach_crash_point(call.tracee, disk_call, 0);
+        }
+        self.disk.change_file(file.metadata.st_ino, change, self.clock.now);
+    }
+
+    /// Shortens a write to the bytes for which a full disk has room, and fails if there are none.
+    fn fit_into_full_disk(&mut self, call: &Call, file: &Descriptor, offset: u64) -> Result<()> {
+        let [descriptor, source, position, count, ..] = call.arguments;
+        let length = if call.number == Sysno::sendfile { count } else { call.total_length()? };
+        if length == 0 {
+            return Ok(());
+        }
+        let write = offset..offset.saturating_add(length);
+        let Some(room) = self.room_on_full_disk(file.metadata.st_size as u64, write) else { return Ok(()) };
+
+        if room == 0 {
+            return fail(Errno::ENOSPC);
+        }
+        if call.number == Sysno::sendfile {
+            return call.replace(Sysno::sendfile, &[descriptor, source, position, room]);
+        }
+
+        let first = call.buffers()?.into_iter().find(|buffer| buffer.length > 0).expect("the write is not empty");
+        let number = if matches!(call.number, Sysno::write | Sysno::writev) { Sysno::write } else { Sysno::pwrite64 };
+        call.replace(number, &[descriptor, first.address, first.length.min(room), offset])
+    }
+
+    /// Handles a call that writes bytes into a file: a kind of `write`, or `sendfile`.
     pub(super) fn write_file(&mut self, call: &mut Call, file: &Descriptor) -> Result<Outcome> {
         if !self.sandbox.owns(file.metadata.st_dev) {
             return Ok(Outcome::Pass);
@@ -72,124 +135,118 @@ impl Machine {
             Sysno::pwrite64 | Sysno::pwritev => call.arguments[3],
             _ => forwarded(lseek(&file.copy, 0, Whence::SeekCur))? as u64,
         };
-        let write = self.page_cache.before_write(file, (offset, call.total_length()?), self.clock.now)?;
-
+        if self.is_disk_full() && self.is_on_disk(file) && flags & libc::O_ACCMODE != libc::O_RDONLY {
+            self.fit_into_full_disk(call, file, offset)?;
+        }
         let result = unless_disk_is_full(self.execute(call)?)?;
         if result <= 0 {
             return Ok(Outcome::Answer(result));
         }
-        self.activity += 1;
-        self.stamp(&file.copy, true)?;
-        if let Some(write) = write {
-            self.page_cache.after_write(file, write, result as u64);
+        if !self.is_on_disk(file) {
+            self.note_modified(&file.metadata);
+            return Ok(Outcome::Answer(result));
         }
 
-        // Databases count on the sync of another file to flush the disk's cache, which is all that holds a direct write.
+        let bytes = if call.number == Sysno::sendfile {
+            let mut bytes = vec![0; result as usize];
+            File::open(path_of(&file.copy))?.read_exact_at(&mut bytes, offset)?;
+            bytes
+        } else {
+            call.tracee.gather(&call.buffers()?, result as usize)?
+        };
+        self.note_change(call, file, Change::Write { offset, bytes });
+
         if flags & libc::O_DIRECT != 0 {
-            self.sync_at_once(&file.metadata);
+            self.disk.note_direct_write(file.metadata.st_ino);
         }
-        if flags & libc::O_DSYNC != 0 && file.metadata.st_dev == self.sandbox.device {
-            self.page_cache.sync_file(file.metadata.st_ino, self.clock.now + SYNC_NANOS);
-            return Ok(Outcome::AnswerAfter { result, nanos: SYNC_NANOS });
+        if flags & libc::O_DSYNC != 0 {
+            let name = name_of_open_file(&file.copy);
+            return self.begin_sync(call, (file.metadata.st_ino, name), offset..offset + result as u64, result);
+        }
+        Ok(Outcome::Answer(result))
+    }
+
+    /// Handles `ftruncate` and `fallocate`.
+    pub(super) fn resize_open_file(&mut self, call: &mut Call) -> Result<Outcome> {
+        let file = self.descriptor(call, call.int(0))?;
+        let [_, _, offset, length, ..] = call.arguments;
+
+        // A truncation only adds a hole, which needs no room.
+        let allocates = call.number == Sysno::fallocate && call.int(1) & libc::FALLOC_FL_PUNCH_HOLE == 0;
+        if allocates
+            && self.is_on_disk(&file)
+            && self.lacks_blocks(file.metadata.st_size as u64, offset.saturating_add(length))
+        {
+            return fail(Errno::ENOSPC);
+        }
+
+        let result = self.execute(call)?;
+        if !self.sandbox.owns(file.metadata.st_dev) || unless_disk_is_full(result)? < 0 {
+            return Ok(Outcome::Answer(result));
+        }
+
+        // The data folder refuses the modes that move or zero bytes. Any other change would be noticed at a loss of power.
+        let size = fstat(&file.copy)?.st_size;
+        if call.number == Sysno::fallocate && call.int(1) & libc::FALLOC_FL_PUNCH_HOLE != 0 {
+            self.note_change(call, &file, Change::Erase(offset..offset + length));
+        } else if size == file.metadata.st_size {
+            self.note_modified(&file.metadata);
+        } else {
+            self.note_change(call, &file, Change::Resize(size as u64));
+        }
+        Ok(Outcome::Answer(result))
+    }
+
+    pub(super) fn truncate_named_file(&mut self, call: &mut Call) -> Result<Outcome> {
+        let file = self.find_file_at(call, libc::AT_FDCWD, call.arguments[0], true)?;
+        let file = Descriptor::of_file(file)?;
+        if self.is_on_disk(&file) {
+            self.disk.track(file.metadata.st_ino, Path::new(&path_of(&file.copy)))?;
+        }
+
+        let result = unless_disk_is_full(self.execute(call)?)?;
+        if result == 0 {
+            self.note_change(call, &file, Change::Resize(fs::metadata(path_of(&file.copy))?.len()));
         }
         Ok(Outcome::Answer(result))
     }
 
     pub(super) fn sync(&mut self, call: &mut Call) -> Result<Outcome> {
-        let finished_at = self.clock.now + SYNC_NANOS;
-        if matches!(call.number, Sysno::sync | Sysno::syncfs) {
-            self.page_cache.sync_all(finished_at);
-            return Ok(Outcome::AnswerAfter { result: 0, nanos: SYNC_NANOS });
-        }
-
-        let file = self.descriptor(call, call.int(0))?;
-        if file.metadata.st_dev != self.sandbox.device {
-            return Ok(Outcome::Pass);
-        }
-        let result = self.execute(call)?;
-        if result == 0 {
-            self.page_cache.sync_file(file.metadata.st_ino, finished_at);
-        }
-        Ok(Outcome::AnswerAfter { result, nanos: SYNC_NANOS })
-    }
-
-    /// Makes the earlier writes of a file survive, because it has had a change that the page cache cannot undo.
-    fn sync_at_once(&mut self, file: &FileStat) {
-        if file.st_dev == self.sandbox.device {
-            self.page_cache.sync_file(file.st_ino, 0);
-        }
-    }
-
-    /// Performs a call that changes the size or the metadata of a file, or copies into it.
-    pub(super) fn change_open_file(&mut self, call: &mut Call, file: &Descriptor) -> Result<Outcome> {
-        let result = self.execute(call)?;
-        if self.sandbox.owns(file.metadata.st_dev) && unless_disk_is_full(result)? >= 0 {
-            self.activity += 1;
-            self.stamp(&file.copy, true)?;
-            if !matches!(call.number, Sysno::fchmod | Sysno::fchown) {
-                self.sync_at_once(&file.metadata);
+        if call.number != Sysno::sync {
+            let file = self.descriptor(call, call.int(0))?;
+            let result = self.execute(call)?;
+            if result < 0 || file.metadata.st_dev != self.sandbox.device {
+                return Ok(Outcome::Answer(result));
+            }
+            if call.number != Sysno::syncfs {
+                return self.begin_sync(call, (file.metadata.st_ino, name_of_open_file(&file.copy)), 0..u64::MAX, 0);
             }
         }
-        Ok(Outcome::Answer(result))
+
+        let nanos = self.time_of_sync();
+        self.disk.sync_all(self.clock.now, self.clock.now + nanos)?;
+        self.reach_crash_point(call.tracee, DiskCall::SyncAll, nanos);
+        Ok(Outcome::AnswerAfter { result: 0, nanos })
     }
 
-    pub(super) fn remove_name(&mut self, call: &mut Call) -> Result<Outcome> {
-        let result = self.execute(call)?;
-        self.activity += 1;
-        self.page_cache.forget_removed_files();
-        Ok(Outcome::Answer(result))
-    }
+    /// Syncs a file, and gives the call its result once that has finished.
+    pub(super) fn begin_sync(
+        &mut self,
+        call: &Call,
+        (inode, name): (Inode, String),
+        range: Range<u64>,
+        result: i64,
+    ) -> Result<Outcome> {
+        let nanos = self.time_of_sync();
+        self.reach_crash_point(call.tracee, DiskCall::Sync { name }, nanos);
 
-    pub(super) fn change_named_file(&mut self, call: &mut Call) -> Result<Outcome> {
-        let result = unless_disk_is_full(self.execute(call)?)?;
-        let (folder, path) = match call.number {
-            Sysno::fchmodat | Sysno::mkdirat | Sysno::futimesat | Sysno::utimensat => {
-                (call.int(0), call.arguments[1])
-            }
-            _ => (libc::AT_FDCWD, call.arguments[0]),
+        let Some(drops_writes) = self.draw_failure_of_sync() else {
+            self.disk.sync(inode, range, self.clock.now, self.clock.now + nanos)?;
+            return Ok(Outcome::AnswerAfter { result, nanos });
         };
-
-        if result == 0
-            && let Ok(file) = self.find_file_at(call, folder, path, true)
-        {
-            self.activity += 1;
-            self.stamp(&file, true)?;
-            if call.number == Sysno::truncate {
-                self.sync_at_once(&fstat(&file)?);
-            }
+        if drops_writes {
+            self.disk.drop_unsynced_writes(inode, range, self.clock.now)?;
         }
-        Ok(Outcome::Answer(result))
-    }
-
-    /// As [`Self::find_file`], for a path in the memory of the process. A null or empty path means the descriptor itself.
-    pub(super) fn find_file_at(&self, call: &Call, folder: i32, path: u64, follows_link: bool) -> Result<OwnedFd> {
-        let path = if path == 0 { Vec::new() } else { call.tracee.read_path(path)? };
-        if path.is_empty() && folder != libc::AT_FDCWD {
-            return Ok(self.descriptor(call, folder)?.copy);
-        }
-        self.find_file(call, folder, &path, follows_link)
-    }
-
-    /// Resolves a path as a process would, and returns a descriptor that only names the file.
-    pub fn find_file(&self, call: &Call, folder: i32, path: &[u8], follows_link: bool) -> Result<OwnedFd> {
-        let mut whole = PathBuf::new();
-        if !path.starts_with(b"/") {
-            let link = if folder == libc::AT_FDCWD { "cwd".to_owned() } else { format!("fd/{folder}") };
-            whole = forwarded(fs::read_link(format!("/proc/{}/{link}", call.tracee.0)))?;
-        }
-        whole.push(OsStr::from_bytes(path));
-
-        let flags = OFlag::O_PATH | OFlag::O_CLOEXEC | if follows_link { OFlag::empty() } else { OFlag::O_NOFOLLOW };
-        loop {
-            // A rename anywhere on the host can make a lookup with `..` ask for another try.
-            match openat2(
-                &self.sandbox.root,
-                &whole,
-                OpenHow::new().flags(flags).resolve(ResolveFlag::RESOLVE_IN_ROOT),
-            ) {
-                Err(nix::Error::EAGAIN) => {}
-                result => return forwarded(result),
-            }
-        }
+        Ok(Outcome::AnswerAfter { result: error_result(Errno::EIO), nanos })
     }
 }

@@ -3,10 +3,11 @@
 use syscalls::Sysno;
 
 use super::call::{Call, Outcome};
-use crate::failure::Result;
+use crate::failure::{Errno, Result, error_result, fail};
 use crate::machine::Machine;
 use crate::machine::clock::{Deadline, TimeFormat};
 use crate::machine::thread::Interest;
+use crate::sys::abi::PollFd;
 
 /// A thread that finds nothing this often without a wait is slowed down, so that time passes.
 const FREE_EMPTY_POLLS: u64 = 8;
@@ -33,12 +34,8 @@ fn interest_of(call: &Call) -> Result<Interest> {
     match call.number {
         Sysno::epoll_wait | Sysno::epoll_pwait | Sysno::epoll_pwait2 => descriptors.push((call.int(0), libc::POLLIN)),
         Sysno::poll | Sysno::ppoll => {
-            for entry in call.tracee.read(call.arguments[0], call.int(1) as usize * 8)?.as_chunks::<8>().0 {
-                let entry = u64::from_le_bytes(*entry);
-                if entry as i32 >= 0 {
-                    descriptors.push((entry as i32, (entry >> 32) as i16));
-                }
-            }
+            let entries: Vec<PollFd> = call.tracee.read_values(call.arguments[0], call.int(1) as usize)?;
+            descriptors.extend(entries.iter().filter(|it| it.descriptor >= 0).map(|it| (it.descriptor, it.events)));
         }
         Sysno::select | Sysno::pselect6 => {
             for (address, events) in sets_of_select(call) {
@@ -81,10 +78,13 @@ impl Machine {
             return self.wait_on_epoll(call, timeout);
         }
 
-        let result_at_deadline =
-            if matches!(call.number, Sysno::rt_sigtimedwait | Sysno::semtimedop) { -libc::EAGAIN } else { 0 };
+        let result_at_deadline = if matches!(call.number, Sysno::rt_sigtimedwait | Sysno::semtimedop) {
+            error_result(Errno::EAGAIN)
+        } else {
+            0
+        };
         if timeout == Some(0) && call.deadline.is_none() {
-            return self.poll_once(call, result_at_deadline.into());
+            return self.poll_once(call, result_at_deadline);
         }
 
         call.deadline.get_or_insert(timeout.map_or(Deadline::Never, |nanos| self.clock.after(nanos)));
@@ -104,7 +104,7 @@ impl Machine {
 
         // A mask of its own lets the call find a pending signal, whose handler has to run.
         if super::call::is_restart_code(result) {
-            return Ok(Outcome::Answer(-i64::from(libc::EINTR)));
+            return fail(Errno::EINTR);
         }
 
         Ok(self.answer_poll(call, result, result == empty_result))
@@ -114,7 +114,7 @@ impl Machine {
         let thread = self.thread(call.tracee);
         thread.empty_polls = if is_empty { thread.empty_polls + 1 } else { 0 };
         if thread.empty_polls > FREE_EMPTY_POLLS {
-            return Outcome::AnswerAfter { result, nanos: EMPTY_POLL_NANOS };
+            return Outcome::Yield { result, nanos: EMPTY_POLL_NANOS };
         }
         Outcome::Answer(result)
     }
@@ -126,10 +126,10 @@ impl Machine {
         Ok(Outcome::Answer(result))
     }
 
-    fn block(&self, call: &Call, interest: Interest, result_at_deadline: i32) -> Result<Outcome> {
+    fn block(&self, call: &Call, interest: Interest, result_at_deadline: i64) -> Result<Outcome> {
         // The call may have unblocked a signal that was already pending.
         if has_signal_mask(call) && Self::has_deliverable_signal(call.tracee) {
-            return Ok(Outcome::Answer(-i64::from(libc::EINTR)));
+            return fail(Errno::EINTR);
         }
         Ok(self.wait_in_kernel(interest, result_at_deadline))
     }

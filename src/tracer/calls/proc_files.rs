@@ -7,11 +7,12 @@ use syscalls::Sysno;
 
 use super::Descriptor;
 use super::call::{Call, Outcome};
-use super::system::{FREE_MEMORY_BYTES, TOTAL_MEMORY_BYTES};
-use crate::failure::{Result, fail};
+use super::system::{CLOCK_TICK_NANOS, FREE_MEMORY_BYTES, TOTAL_MEMORY_BYTES};
+use crate::failure::{Errno, Result, fail};
 use crate::machine::Machine;
 use crate::machine::clock::SECOND;
-use crate::sys::path_of;
+use crate::sys::tracee::Tracee;
+use crate::sys::{Pid, path_of};
 
 enum Content {
     Real,
@@ -46,7 +47,7 @@ impl Machine {
         }
 
         self.inject(call.tracee, Sysno::close, &[number as u64])?;
-        let Content::Text(text) = content else { return fail(libc::ENOENT) };
+        let Content::Text(text) = content else { return fail(Errno::ENOENT) };
 
         let path = call.tracee.read_path(path_address)?;
         let replacement =
@@ -67,7 +68,9 @@ impl Machine {
         else {
             return Ok(None);
         };
-        let Content::Text(text) = content_of_process(&format!("/proc/{}/{name}", call.process), &[name]) else {
+        let Content::Text(text) =
+            self.content_of_process(call.process, &format!("/proc/{}/{name}", call.process), &[name])
+        else {
             return Ok(None);
         };
 
@@ -87,14 +90,18 @@ impl Machine {
         let parts: Vec<_> = path.split('/').skip(2).collect();
         match parts[..] {
             [pid, "task", _, ref rest @ ..] | [pid, ref rest @ ..] if pid.parse::<i32>().is_ok() => {
-                if pid.parse().is_ok_and(|pid| self.is_visible(pid)) {
-                    content_of_process(path, rest)
-                } else {
-                    Content::Hidden
+                match pid.parse() {
+                    Ok(pid) if self.is_visible(pid) => self.content_of_process(pid, path, rest),
+                    _ => Content::Hidden,
                 }
             }
             _ => self.content_of_system(&parts),
         }
+    }
+
+    fn content_of_process(&self, pid: Pid, path: &str, parts: &[&str]) -> Content {
+        let process = self.threads.get(&Tracee(pid)).map(|thread| &self.processes[&thread.process]);
+        describe_process(path, parts, process.map_or(self.clock.now, |process| process.started_at))
     }
 
     fn content_of_system(&mut self, parts: &[&str]) -> Content {
@@ -112,7 +119,9 @@ impl Machine {
             ["sys", "vm", "overcommit_memory"] => text("1\n"),
             ["sys", "vm", "max_map_count"] => text("262144\n"),
             ["loadavg"] => text("0.00 0.00 0.00 1/1 1\n"),
-            ["uptime"] => Content::Text(format!("{uptime}.00 {uptime}.00\n")),
+            ["uptime"] => {
+                Content::Text(format!("{uptime}.{:02} {uptime}.00\n", self.clock.now % SECOND / CLOCK_TICK_NANOS))
+            }
             ["stat"] => {
                 let cores =
                     ["cpu ", "cpu0", "cpu1"].map(|core| format!("{core} 1 0 1 {} 0 0 0 0 0 0\n", uptime * 100));
@@ -142,12 +151,12 @@ fn describe_core(number: u32) -> String {
     )
 }
 
-fn content_of_process(path: &str, parts: &[&str]) -> Content {
+fn describe_process(path: &str, parts: &[&str], started_at: u64) -> Content {
     let real = || String::from_utf8_lossy(&fs::read(path).unwrap_or_default()).into_owned();
     match parts {
         [] | ["fd" | "task" | "cmdline" | "comm" | "environ" | "limits"] | ["fd", _] => Content::Real,
         ["maps"] => Content::Text(real().lines().map(without_file_numbers).collect()),
-        ["stat"] => Content::Text(without_counters(&real())),
+        ["stat"] => Content::Text(without_counters(&real(), started_at)),
         ["status"] => {
             const KEPT: [&str; 8] = ["Name:", "Umask:", "Tgid:", "Pid:", "PPid:", "Uid:", "Gid:", "Threads:"];
             let real = real();
@@ -180,11 +189,13 @@ fn without_file_numbers(line: &str) -> String {
 }
 
 /// Keeps the fields of `stat` that repeat: the relatives of the process, its threads, and the places of its code and its stack.
-fn without_counters(line: &str) -> String {
+fn without_counters(line: &str, started_at: u64) -> String {
+    let start_time = (started_at / CLOCK_TICK_NANOS).to_string();
     let Some((start, fields)) = line.trim_end().rsplit_once(") ") else { return String::new() };
     let fields = fields.split(' ').zip(3..).map(|(field, number)| match number {
         3 if field != "Z" => "S",
         3..=6 | 20 | 26..=28 | 45..=51 => field,
+        22 => &start_time,
         23 => "102400000",
         24 => "2500",
         _ => "0",

@@ -10,23 +10,24 @@ use syscalls::Sysno;
 use super::call::{Call, Outcome};
 use super::system::MOST_RANDOM_BYTES;
 use super::{Descriptor, DescriptorKind};
-use crate::failure::{Result, fail, forwarded, refuse};
+use crate::failure::{Errno, Failure, Result, Unsupported, error_result, fail, forwarded, refuse};
 use crate::machine::Machine;
 use crate::machine::clock::Deadline;
 use crate::machine::thread::Interest;
 use crate::sys;
+use crate::sys::abi::{Buffer, MessageHeader};
 
 impl Call {
-    /// Returns the buffers of a read or a write, as addresses and lengths.
-    pub fn buffers(&self) -> Result<Vec<[u64; 2]>> {
+    /// Returns the buffers of a read or a write.
+    pub fn buffers(&self) -> Result<Vec<Buffer>> {
         let [_, address, length, ..] = self.arguments;
         match self.number {
             Sysno::readv | Sysno::writev | Sysno::pwritev => self.tracee.read_buffers(address, length),
             Sysno::recvmsg | Sysno::sendmsg => {
-                let [_, _, buffers, count] = self.tracee.read_words(address)?;
-                self.tracee.read_buffers(buffers, count)
+                let header: MessageHeader = self.tracee.read_value(address)?;
+                self.tracee.read_buffers(header.buffers, header.buffer_count)
             }
-            _ => Ok(vec![[address, length]]),
+            _ => Ok(vec![Buffer { address, length }]),
         }
     }
 
@@ -40,11 +41,11 @@ impl Call {
     }
 
     /// Returns the first buffer that a repeated call has not moved completely, without the part that it has.
-    fn next_buffer(&self) -> Result<Option<[u64; 2]>> {
+    fn next_buffer(&self) -> Result<Option<Buffer>> {
         let mut skipped = self.transferred;
-        for [address, length] in self.buffers()? {
+        for Buffer { address, length } in self.buffers()? {
             if skipped < length {
-                return Ok(Some([address + skipped, length - skipped]));
+                return Ok(Some(Buffer { address: address + skipped, length: length - skipped }));
             }
             skipped -= length;
         }
@@ -53,7 +54,7 @@ impl Call {
 
     fn fill_buffers(&self, mut bytes: &[u8]) -> Result<Outcome> {
         let total = bytes.len();
-        for [address, length] in self.buffers()? {
+        for Buffer { address, length } in self.buffers()? {
             let (part, rest) = bytes.split_at(bytes.len().min(length as usize));
             self.tracee.write(address, part)?;
             bytes = rest;
@@ -62,7 +63,7 @@ impl Call {
     }
 
     pub(super) fn total_length(&self) -> Result<u64> {
-        Ok(self.buffers()?.iter().fold(0, |sum, [_, length]| sum.saturating_add(*length)))
+        Ok(self.buffers()?.iter().fold(0, |sum, buffer| sum.saturating_add(buffer.length)))
     }
 }
 
@@ -76,9 +77,9 @@ impl Machine {
                 return call.fill_buffers(&self.random_bytes(length as usize));
             }
             DescriptorKind::File | DescriptorKind::Random => return Ok(Outcome::Pass),
-            DescriptorKind::Timer(_) if !is_plain || call.total_length()? < 8 => return fail(libc::EINVAL),
+            DescriptorKind::Timer(_) if !is_plain || call.total_length()? < 8 => return fail(Errno::EINVAL),
             DescriptorKind::Timer(id) => {
-                return match self.timers.take_expirations(id, &descriptor)? {
+                return match self.take_expirations(id, &descriptor)? {
                     0 => self.block_on(call, &descriptor, libc::POLLIN),
                     count => call.fill_buffers(&count.to_le_bytes()),
                 };
@@ -90,11 +91,16 @@ impl Machine {
         let is_tcp = matches!(descriptor.kind, DescriptorKind::Tcp(_));
         let flags = call.message_flags();
         if call.number == Sysno::recvmmsg {
+            let may_return_early = flags & (libc::MSG_WAITFORONE | libc::MSG_DONTWAIT) != 0 || call.int(2) <= 1;
+            if !may_return_early && descriptor.is_blocking()? {
+                return refuse(Unsupported::Feature("a blocking `recvmmsg` without `MSG_WAITFORONE`"));
+            }
+
             // An interrupt between two messages would leave an error on the socket.
             let [number, messages, count, ..] = call.arguments;
             call.replace(Sysno::recvmmsg, &[number, messages, count, (flags | libc::MSG_WAITFORONE) as u64, 0])?;
         } else if (call.transferred > 0 || is_tcp && call.number == Sysno::recvfrom)
-            && let Some([address, length]) = call.next_buffer()?
+            && let Some(Buffer { address, length }) = call.next_buffer()?
         {
             call.replace(Sysno::recvfrom, &[call.arguments[0], address, length, flags as u64, 0, 0])?;
         }
@@ -117,11 +123,13 @@ impl Machine {
         let flags = call.message_flags();
         match descriptor.kind {
             DescriptorKind::File | DescriptorKind::Random => return self.write_file(call, &descriptor),
-            DescriptorKind::Timer(_) => return fail(libc::EINVAL),
+            DescriptorKind::Timer(_) => return fail(Errno::EINVAL),
             DescriptorKind::Udp => return self.send_datagrams(call, &descriptor),
-            _ if call.number == Sysno::sendmmsg => return fail(libc::ENOSYS),
-            DescriptorKind::Tcp(_) if flags & libc::MSG_OOB != 0 => return refuse("sent urgent data over TCP"),
-            DescriptorKind::Tcp(id) if !self.network.may_write(id, flags)? => {
+            _ if call.number == Sysno::sendmmsg => return fail(Errno::ENOSYS),
+            DescriptorKind::Tcp(_) if flags & libc::MSG_OOB != 0 => {
+                return refuse(Unsupported::Feature("urgent data of TCP"));
+            }
+            DescriptorKind::Tcp(id) if !self.may_write(call, id, &descriptor)? => {
                 return self.block_on(call, &descriptor, libc::POLLOUT);
             }
             DescriptorKind::LocalSocket => self.check_local_destination(call)?,
@@ -131,7 +139,7 @@ impl Machine {
         // TCP ignores the address of `sendto`, but the Unix socket in its place would not.
         let is_tcp = matches!(descriptor.kind, DescriptorKind::Tcp(_));
         if (call.transferred > 0 || is_tcp && call.number == Sysno::sendto)
-            && let Some([address, length]) = call.next_buffer()?
+            && let Some(Buffer { address, length }) = call.next_buffer()?
         {
             let number = if descriptor.kind == DescriptorKind::Other { Sysno::write } else { Sysno::sendto };
             call.replace(number, &[call.arguments[0], address, length, flags as u64, 0, 0])?;
@@ -142,21 +150,34 @@ impl Machine {
         continue_transfer(call, &descriptor, result)
     }
 
+    /// Returns false if a write on a TCP socket has to wait for the handshake. A broken pipe raises its signal.
+    fn may_write(&mut self, call: &Call, id: u64, descriptor: &Descriptor) -> Result<bool> {
+        let flags = call.message_flags();
+        let result = self.network.may_write(id, flags, descriptor);
+        if matches!(result, Err(Failure::Errno(Errno::EPIPE)))
+            && flags & libc::MSG_NOSIGNAL == 0
+            && call.transferred == 0
+        {
+            sys::send_signal_to_thread(call.process, call.tracee.0, libc::SIGPIPE)?;
+        }
+        result
+    }
+
     /// Performs `sendfile` in the tracer, because the kernel gives up on a pending interrupt before it tries.
     pub(super) fn send_file(&mut self, call: &mut Call) -> Result<Outcome> {
         let to = self.descriptor(call, call.int(0))?;
         let from = self.descriptor(call, call.int(1))?;
         match (from.kind, to.kind) {
-            (DescriptorKind::File, DescriptorKind::File) => return self.change_open_file(call, &to),
-            (DescriptorKind::File, DescriptorKind::Tcp(id)) if !self.network.may_write(id, 0)? => {
+            (DescriptorKind::File, DescriptorKind::File) => return self.write_file(call, &to),
+            (DescriptorKind::File, DescriptorKind::Tcp(id)) if !self.may_write(call, id, &to)? => {
                 return self.block_on(call, &to, libc::POLLOUT);
             }
             (DescriptorKind::File, DescriptorKind::Tcp(_) | DescriptorKind::LocalSocket) => {}
-            _ => return fail(libc::EINVAL),
+            _ => return fail(Errno::EINVAL),
         }
 
         let [_, _, place, count, ..] = call.arguments;
-        let mut offset = if place == 0 { None } else { Some(call.tracee.read_words::<1>(place)?[0] as i64) };
+        let mut offset = if place == 0 { None } else { Some(call.tracee.read_value::<i64>(place)?) };
         let flags = OFlag::from_bits_retain(fcntl(&to.copy, FcntlArg::F_GETFL)?);
         fcntl(&to.copy, FcntlArg::F_SETFL(flags | OFlag::O_NONBLOCK))?;
         let result = sys::send_file(to.copy.as_fd(), from.copy.as_fd(), offset.as_mut(), count);
@@ -165,15 +186,19 @@ impl Machine {
         if result.as_ref().is_err_and(|error| error.raw_os_error() == Some(libc::EAGAIN)) {
             return self.block_on(call, &to, libc::POLLOUT);
         }
+        if result.as_ref().is_err_and(|error| error.raw_os_error() == Some(libc::EPIPE)) {
+            sys::send_signal_to_thread(call.process, call.tracee.0, libc::SIGPIPE)?;
+        }
+
         self.activity += 1;
-        call.tracee.write_words(place, &[offset.unwrap_or(0) as u64])?;
+        call.tracee.write_unless_null(place, &offset.unwrap_or(0))?;
         forwarded(result).map(Outcome::Answer)
     }
 
     /// Makes a call wait for an event on the descriptor of its first argument, as far as the descriptor's settings allow.
     pub fn block_on(&self, call: &mut Call, descriptor: &Descriptor, event: i16) -> Result<Outcome> {
         if !descriptor.is_blocking()? || call.message_flags() & libc::MSG_DONTWAIT != 0 {
-            return fail(libc::EAGAIN);
+            return fail(Errno::EAGAIN);
         }
 
         let timeout = if event == libc::POLLIN {
@@ -186,8 +211,8 @@ impl Machine {
             _ => Deadline::Never,
         });
 
-        let at_deadline = if call.number == Sysno::connect { libc::EINPROGRESS } else { libc::EAGAIN };
-        Ok(self.wait_in_kernel(Interest::Descriptors(vec![(call.int(0), event)]), -at_deadline))
+        let at_deadline = if call.number == Sysno::connect { Errno::EINPROGRESS } else { Errno::EAGAIN };
+        Ok(self.wait_in_kernel(Interest::Descriptors(vec![(call.int(0), event)]), error_result(at_deadline)))
     }
 }
 

@@ -1,7 +1,8 @@
 //! The clocks of a machine. Partita sets them before each slice, and only readings and turns advance them within one.
 
-use crate::failure::{Result, fail};
+use crate::failure::{Errno, Result, fail};
 use crate::protocol::Clocks;
+use crate::sys::abi::TimeValue;
 use crate::sys::tracee::Tracee;
 
 pub const SECOND: u64 = 1_000_000_000;
@@ -29,7 +30,17 @@ impl ClockKind {
             | libc::CLOCK_MONOTONIC_COARSE
             | libc::CLOCK_BOOTTIME => Ok(Self::Monotonic),
             libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID | ..0 => Ok(Self::Processor),
-            _ => fail(libc::EINVAL),
+            _ => fail(Errno::EINVAL),
+        }
+    }
+
+    /// As [`Self::of`], for a timer or a sleep, which the raw and the coarse clocks do not have.
+    pub const fn of_timer(id: u64) -> Result<Self> {
+        match id as i32 {
+            libc::CLOCK_MONOTONIC_RAW | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_MONOTONIC_COARSE => {
+                fail(Errno::EOPNOTSUPP)
+            }
+            _ => Self::of(id),
         }
     }
 }
@@ -116,12 +127,28 @@ pub enum TimeFormat {
 }
 
 impl TimeFormat {
-    pub fn read(self, tracee: Tracee, address: u64) -> Result<u64> {
-        let [seconds, fraction] = tracee.read_words(address)?;
-        if (seconds as i64) < 0 || (fraction as i64) < 0 || matches!(self, Self::Timespec) && fraction >= SECOND {
-            return fail(libc::EINVAL);
+    /// Returns a time in nanoseconds. The fraction of a `timeval` may exceed a second, as `select` allows.
+    const fn decode(self, TimeValue { seconds, fraction }: TimeValue) -> Result<u64> {
+        if seconds < 0 || fraction < 0 || matches!(self, Self::Timespec) && fraction as u64 >= SECOND {
+            return fail(Errno::EINVAL);
         }
-        Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(self as u64)).min(LONGEST_NANOS))
+        let nanos =
+            (seconds as u64).saturating_mul(SECOND).saturating_add((fraction as u64).saturating_mul(self as u64));
+        Ok(if nanos < LONGEST_NANOS { nanos } else { LONGEST_NANOS })
+    }
+
+    /// As [`Self::decode`], but the fraction has to be less than a second.
+    pub const fn decode_normalised(self, time: TimeValue) -> Result<u64> {
+        if time.fraction >= (SECOND / self as u64) as i64 { fail(Errno::EINVAL) } else { self.decode(time) }
+    }
+
+    pub const fn encode(self, nanos: u64) -> TimeValue {
+        let time = TimeValue::timespec(nanos);
+        TimeValue { fraction: time.fraction / self as i64, ..time }
+    }
+
+    pub fn read(self, tracee: Tracee, address: u64) -> Result<u64> {
+        self.decode(tracee.read_value(address)?)
     }
 
     /// Reads a timeout, for which a null pointer means none.
@@ -129,11 +156,8 @@ impl TimeFormat {
         if address == 0 { Ok(None) } else { self.read(tracee, address).map(Some) }
     }
 
-    pub const fn words(self, nanos: u64) -> [u64; 2] {
-        [nanos / SECOND, nanos % SECOND / self as u64]
-    }
-
+    /// Writes a time, unless the address is null.
     pub fn write(self, tracee: Tracee, address: u64, nanos: u64) -> Result<()> {
-        tracee.write_words(address, &self.words(nanos))
+        tracee.write_unless_null(address, &self.encode(nanos))
     }
 }

@@ -1,16 +1,13 @@
-//! The instructions that reveal the real world, and the loops that wait for another thread without a system call.
+//! The instructions that reveal the real world.
 
 use super::Machine;
 use super::clock::TICK_NANOS;
 use crate::failure::Result;
 use crate::sys;
-use crate::sys::tracee::{Registers, Tracee, Until};
+use crate::sys::tracee::{Registers, Tracee};
 
 /// The time stamp counter runs at 2 GHz.
 const CYCLES_PER_NANOSECOND: u64 = 2;
-
-/// The search for a loop gives up after this many instructions.
-const MOST_STEPS: usize = 8_000;
 
 impl Machine {
     /// Performs the `rdtsc`, `rdtscp` or `cpuid` at which a thread has faulted. Returns false for any other fault.
@@ -48,39 +45,6 @@ impl Machine {
         registers.rax = cycles & 0xffff_ffff;
         registers.rdx = cycles >> 32;
     }
-
-    /// Steps through a thread to see whether its registers repeat. If so, it leaves the thread at the lowest address of the loop,
-    /// which does not depend on the moment at which the watchdog has looked.
-    pub(super) fn is_spinning(&mut self, tracee: Tracee) -> Result<bool> {
-        let mut earlier: Vec<[u64; 17]> = Vec::new();
-        for _ in 0..MOST_STEPS {
-            let registers = tracee.registers()?;
-            let state = general_registers(&registers);
-            if earlier.iter().rev().take_while(|other| other[0] >= registers.rip).any(|other| *other == state) {
-                return Ok(true);
-            }
-            earlier.push(state);
-
-            // A step must neither make a system call nor push the flag for stepping.
-            if let [0x0f, 0x05] | [0x9c, _] = tracee.read(registers.rip, 2).unwrap_or_default()[..] {
-                break;
-            }
-
-            // An instruction that faults does so again when the thread resumes.
-            tracee.resume(Until::NextInstruction, 0)?;
-            if libc::WSTOPSIG(self.next_stop(tracee, false)?) != libc::SIGTRAP {
-                break;
-            }
-        }
-        Ok(false)
-    }
-}
-
-/// Returns the instruction pointer, and then the other general registers.
-const fn general_registers(registers: &Registers) -> [u64; 17] {
-    let &Registers { rip, rax, rbx, rcx, rdx, rsi, rdi, rbp, rsp, r8, r9, r10, r11, r12, r13, r14, r15, .. } =
-        registers;
-    [rip, rax, rbx, rcx, rdx, rsi, rdi, rbp, rsp, r8, r9, r10, r11, r12, r13, r14, r15]
 }
 
 /// Returns the result of `cpuid` without the number of the core, random numbers and transactional memory.

@@ -7,7 +7,8 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use syscalls::Sysno;
 
 use super::{Channel, Machine};
-use crate::failure::{Failure, Result, refuse};
+use crate::calls::scheduling::Scheduling;
+use crate::failure::{Errno, Failure, Result};
 use crate::protocol::{Exit, JobId, Output};
 use crate::sandbox::launch::{Launched, launch};
 use crate::sys::Pid;
@@ -30,15 +31,10 @@ impl Machine {
         environment: &[String],
         has_input: bool,
     ) -> Result<()> {
-        // Until this restart, a loss of power could still ask which files had been mapped.
-        if self.processes.is_empty() {
-            self.page_cache.forget_mappings();
-        }
-
         let Launched { tracee, input, output, errors } = launch(&self.sandbox, executable, environment)?;
         match self.run_to_exec(tracee) {
             Err(Failure::Died(status)) => {
-                let reason = nix::Error::from_raw(libc::WEXITSTATUS(status)).desc().to_owned();
+                let reason = Errno::from_raw(libc::WEXITSTATUS(status)).desc().to_owned();
                 self.outputs.push(Output::Ended { job: id, exit: Exit::NotStarted(reason) });
                 return Ok(());
             }
@@ -51,11 +47,8 @@ impl Machine {
         }
         let input = has_input.then_some(input);
         self.jobs.insert(id, Job { first_process: tracee.0, input, unwritten: Vec::new(), output, errors });
-        self.add_process(tracee, id, String::new())?;
-        match self.finish_exec(tracee) {
-            Err(Failure::Refused(action)) => return refuse(format!("{executable} {action}")),
-            other => other?,
-        }
+        self.add_process(tracee, id, String::new(), Scheduling::DEFAULT)?;
+        self.finish_exec(tracee).map_err(|failure| failure.of_command(executable))?;
 
         // All descendants inherit this setting.
         self.inject(tracee, Sysno::prctl, &[libc::PR_SET_TSC as u64, libc::PR_TSC_SIGSEGV as u64])?;

@@ -8,10 +8,12 @@ use syscalls::Sysno;
 use super::Machine;
 use super::signals::signal_bit;
 use super::thread::{Process, State, Thread};
-use crate::failure::{Result, refuse};
+use crate::calls::scheduling::Scheduling;
+use crate::failure::{Result, Unsupported, refuse};
 use crate::protocol::{Exit, JobId, Output};
 use crate::sandbox::CLOCK_FILE;
 use crate::sandbox::root::DISK_FOLDER;
+use crate::sys::abi::AuxiliaryEntry;
 use crate::sys::tracee::Tracee;
 use crate::sys::{self, PAGE_BYTES, Pid};
 
@@ -24,8 +26,6 @@ const FAULT_SIGNALS: [i32; 6] =
 /// The code segment of 64-bit programs.
 const LONG_MODE: u64 = 0x33;
 
-const ARCH_SET_CPUID: u64 = 0x1012;
-
 fn signal_name(signal: i32) -> String {
     Signal::try_from(signal).map_or_else(|_| format!("signal {signal}"), |signal| signal.to_string())
 }
@@ -35,7 +35,13 @@ impl Machine {
         self.processes.get_mut(&process).expect("only living processes are handled")
     }
 
-    pub(super) fn add_process(&mut self, tracee: Tracee, job: JobId, command: String) -> Result<&mut Process> {
+    pub(super) fn add_process(
+        &mut self,
+        tracee: Tracee,
+        job: JobId,
+        command: String,
+        scheduling: Scheduling,
+    ) -> Result<&mut Process> {
         let process = Process {
             job,
             handle: sys::open_process(tracee.0)?,
@@ -45,8 +51,10 @@ impl Machine {
             foreign_signals: 0,
             handles_segmentation_faults: false,
             processor_nanos: 0,
+            started_at: self.clock.now,
+            expects_io_signals: false,
         };
-        self.threads.insert(tracee, Thread::new(tracee.0));
+        self.threads.insert(tracee, Thread::new(tracee.0, scheduling));
         self.processes.insert(tracee.0, process);
         Ok(self.process(tracee.0))
     }
@@ -57,13 +65,13 @@ impl Machine {
         self.next_stop(child, false)?;
 
         let registers = parent.registers()?;
-        let process = self.thread(parent).process;
+        let &mut Thread { process, scheduling, .. } = self.thread(parent);
         if registers.orig_rax == Sysno::clone.id() as u64 && registers.rdi & libc::CLONE_THREAD as u64 != 0 {
-            self.threads.insert(child, Thread::new(process));
+            self.threads.insert(child, Thread::new(process, scheduling));
         } else {
             let &mut Process { job, ref command, handles_segmentation_faults, .. } = self.process(process);
             let command = command.clone();
-            let new = self.add_process(child, job, command)?;
+            let new = self.add_process(child, job, command, scheduling)?;
             new.handles_segmentation_faults = handles_segmentation_faults;
             new.waiting_parent = is_vfork.then_some(parent);
         }
@@ -72,7 +80,7 @@ impl Machine {
             self.thread(parent).state = State::Suspended;
         }
         if self.threads.len() > MOST_THREADS {
-            return refuse(format!("brought its machine to the limit of {MOST_THREADS} threads and processes"));
+            return refuse(Unsupported::TooManyThreads(MOST_THREADS));
         }
         Ok(())
     }
@@ -82,6 +90,7 @@ impl Machine {
         let pid = tracee.0;
         self.threads.retain(|&other, thread| thread.process != pid || other == tracee);
         self.timers.remove_posix_timers_of(pid);
+        self.thread(tracee).known_spin = None;
         self.release_parent(pid);
         self.activity += 1;
 
@@ -101,13 +110,13 @@ impl Machine {
         self.step(tracee)?;
         let registers = tracee.registers()?;
         if registers.cs != LONG_MODE {
-            return refuse("is a 32-bit program");
+            return refuse(Unsupported::NarrowProgram);
         }
         let vdso = self.map_vdso(tracee, registers.rsp)?;
         self.edit_auxiliary_vector(tracee, registers.rsp, vdso)?;
 
         // Not every processor can trap `cpuid`. On the others, programs see the real features.
-        self.inject(tracee, Sysno::arch_prctl, &[ARCH_SET_CPUID, 0])?;
+        self.inject(tracee, Sysno::arch_prctl, &[sys::traps::ARCH_SET_CPUID, 0])?;
         Ok(())
     }
 
@@ -133,22 +142,29 @@ impl Machine {
 
     /// Replaces the kernel's vDSO, which has the real clocks, and the random bytes for stack protectors.
     fn edit_auxiliary_vector(&mut self, tracee: Tracee, stack: u64, vdso: Option<u64>) -> Result<()> {
-        let vdso_entry = vdso.map_or([libc::AT_IGNORE, 0], |address| [libc::AT_SYSINFO_EHDR, address]);
-        let [argument_count] = tracee.read_words(stack)?;
-        let mut address = stack + 8 * (argument_count + 2);
-        while tracee.read_words(address)? != [0] {
-            address += 8;
+        const WORD: u64 = size_of::<u64>() as u64;
+
+        // The stack has the number of arguments, and then the arguments and the environment, each with a null pointer at its end.
+        let mut address = stack + WORD * (tracee.read_value::<u64>(stack)? + 2);
+        while tracee.read_value::<u64>(address)? != 0 {
+            address += WORD;
         }
 
-        address += 8;
+        address += WORD;
         loop {
-            match tracee.read_words(address)? {
-                [libc::AT_NULL, _] => return Ok(()),
-                [libc::AT_SYSINFO_EHDR, _] => tracee.write_words(address, &vdso_entry)?,
-                [libc::AT_RANDOM, bytes] => tracee.write(bytes, &self.random_bytes(16))?,
+            let AuxiliaryEntry { kind, value } = tracee.read_value(address)?;
+            match (kind, vdso) {
+                (libc::AT_NULL, _) => return Ok(()),
+                (libc::AT_SYSINFO_EHDR, Some(value)) => {
+                    tracee.write_value(address, &AuxiliaryEntry { kind, value })?
+                }
+                (libc::AT_SYSINFO_EHDR, None) => {
+                    tracee.write_value(address, &AuxiliaryEntry { kind: libc::AT_IGNORE, value: 0 })?
+                }
+                (libc::AT_RANDOM, _) => tracee.write(value, &self.random_bytes(16))?,
                 _ => {}
             }
-            address += 16;
+            address += size_of::<AuxiliaryEntry>() as u64;
         }
     }
 
@@ -243,6 +259,8 @@ impl Machine {
         for &process in self.processes.keys() {
             sys::send_signal(process, libc::SIGKILL)?;
         }
-        self.bury_killed_processes()
+        self.bury_killed_processes()?;
+        assert!(self.threads.is_empty(), "each thread has a process");
+        Ok(())
     }
 }

@@ -1,13 +1,16 @@
 //! One machine: its processes, its clocks, and the loop that gives its threads their turns.
 
 pub mod clock;
+pub mod crash_points;
 mod instructions;
 mod jobs;
 mod lifecycle;
-mod page_cache;
+mod pace;
 mod signals;
+mod spins;
 mod stops;
 pub mod thread;
+pub mod timers;
 mod turn;
 mod waits;
 
@@ -19,20 +22,23 @@ use std::os::fd::AsFd;
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 use partita_kernel::{Draw, SplitMix64};
 
+use crate::calls::disk_faults::DiskFaults;
 use crate::calls::metadata::FileIdentities;
-use crate::calls::timers::Timers;
-use crate::failure::{Failure, Result};
-use crate::net::Network;
-use crate::protocol::{Clocks, DiskLoss, Input, JobId, Output, PowerLoss, Slice};
-use crate::sandbox::{CLOCK_FILE, Sandbox};
+use crate::disk::Disk;
+use crate::failure::{Errno, Failure, Result};
+use crate::net::{Network, WaitingConnection};
+use crate::protocol::{Clocks, DiskLoss, Input, JobId, Output, PackedFile, PowerLoss, Slice};
+use crate::sandbox::{self, CLOCK_FILE, Sandbox, archive};
 use crate::sys::Pid;
 use crate::sys::lent_clock::LentClock;
 use crate::sys::tracee::Tracee;
 use clock::Clock;
+use crash_points::Rest;
 use jobs::Job;
-use page_cache::PageCache;
+use pace::Pace;
 use stops::Stops;
 use thread::{Process, State, Thread};
+use timers::{TimerKey, Timers};
 
 /// A machine returns to Partita after this much of its time. That bounds the delay of its inputs and outputs.
 const SLICE_NANOS: u64 = 100_000;
@@ -71,19 +77,25 @@ impl Channel {
 
 pub struct Machine {
     pub sandbox: Sandbox,
+    pub seed: u64,
     pub clock: Clock,
     pub threads: BTreeMap<Tracee, Thread>,
     pub processes: BTreeMap<Pid, Process>,
     pub network: Network,
     pub timers: Timers,
     pub files: FileIdentities,
-    pub page_cache: PageCache,
+    pub disk: Disk,
+    pub disk_faults: DiskFaults,
     pub outputs: Vec<Output>,
     /// Counts the events that may have ended a wait in the kernel.
     pub activity: u64,
     /// The bytes that this slice has for the network.
     pub relayed_bytes: usize,
     pub has_signal_descriptor: bool,
+    activity_at_io_signals: u64,
+    pace: Pace,
+    rest: Rest,
+    calls_of_slice: u64,
     lent_clock: LentClock,
     /// A test switches this off, to show that the readings do not depend on it.
     lends_readings: bool,
@@ -105,11 +117,12 @@ impl Machine {
         Ok(Self {
             network: Network::new(&sandbox, address)?,
             files: FileIdentities::new()?,
-            page_cache: PageCache::new(sandbox.device),
+            disk: Disk::new(sandbox.data_folder(), seed),
             lent_clock: LentClock::create(&sandbox.disk_entry(CLOCK_FILE))?,
             #[expect(clippy::disallowed_methods, reason = "it changes no result")]
             lends_readings: std::env::var_os("PARTITA_STOP_AT_CLOCKS").is_none(),
             sandbox,
+            seed,
             clock: Clock::default(),
             threads: BTreeMap::new(),
             processes: BTreeMap::new(),
@@ -118,6 +131,11 @@ impl Machine {
             activity: 0,
             relayed_bytes: 0,
             has_signal_descriptor: false,
+            activity_at_io_signals: 0,
+            pace: Pace::default(),
+            rest: Rest::None,
+            disk_faults: DiskFaults::default(),
+            calls_of_slice: 0,
             entropy: SplitMix64::new(schedule.next_u64()),
             schedule,
             serial: 0,
@@ -149,14 +167,15 @@ impl Machine {
     pub fn run_slice(&mut self, clocks: Clocks, inputs: Vec<Input>) -> io::Result<Slice> {
         self.clock.set(clocks);
         self.relayed_bytes = 0;
+        self.disk.write_back(self.clock.now)?;
 
         let result = inputs.into_iter().try_for_each(|input| self.apply(input)).and_then(|()| self.run_threads());
         let refusal = match result {
             Ok(()) => None,
-            Err(Failure::Refused(action)) => {
+            Err(Failure::Refused { command, action }) => {
                 // The last lines of the log belong to the explanation.
                 _ = self.collect();
-                Some(action)
+                Some(format!("{command} {action}"))
             }
             Err(failure) => return Err(self.internal_error(&failure)),
         };
@@ -167,6 +186,9 @@ impl Machine {
             outputs: std::mem::take(&mut self.outputs),
             next_monotonic,
             next_wall,
+            host_files: std::mem::take(&mut self.files.news_of_host),
+            calls: std::mem::take(&mut self.calls_of_slice),
+            watches_wall_clock: self.timers.watch_wall_clock(),
             refusal,
         })
     }
@@ -181,18 +203,36 @@ impl Machine {
 
     fn apply(&mut self, input: Input) -> Result<()> {
         self.activity += 1;
+        self.pace.note_news();
         match input {
             Input::Start { job, executable, environment, has_input } => {
                 self.start_job(job, &executable, &environment, has_input)
             }
             Input::StandardInput { job, bytes } => self.feed_job(job, &bytes),
             Input::Connected { stream } => self.finish_handshake(stream),
-            Input::Incoming { stream, listener, local, peer } => self.queue_connection(stream, listener, local, peer),
+            Input::Incoming { stream, listener, local, peer } => {
+                self.receive_connection(listener, WaitingConnection { stream, local, peer });
+                Ok(())
+            }
+            Input::Readable { stream } => {
+                self.stop_deferring(stream);
+                Ok(())
+            }
             Input::Received { stream, bytes } => self.deliver_bytes(stream, bytes.into_vec()),
             Input::EndOfStream { stream } => self.deliver_end(stream),
-            Input::Failed { stream, errno } => self.fail_stream(stream, errno),
+            Input::Failed { stream, errno } => self.fail_stream(stream, Errno::from_raw(errno)),
             Input::HoldBack { stream, is_held } => self.hold_back(stream, is_held),
-            Input::Datagram { from, to, bytes } => self.network.deliver_datagram(from, to, &bytes),
+            Input::Flushed { stream } => self.finish_lingering(stream),
+            Input::Datagram { from, to, bytes } => self.deliver_datagram(from, to, &bytes),
+            Input::Unreachable { from, to } => self.network.report_closed_port(from, to),
+            Input::ClockStep => {
+                self.timers.note_step_of_wall_clock();
+                Ok(())
+            }
+            Input::DiskFaults(faults) => {
+                self.replace_disk_faults(faults);
+                Ok(())
+            }
         }
     }
 
@@ -200,18 +240,23 @@ impl Machine {
         let end = self.clock.now + SLICE_NANOS;
         for turn in 1.. {
             self.fire_timers()?;
+            self.end_delays()?;
             if turn % TURNS_BETWEEN_RETRIES == 0 || self.ready_threads().next().is_none() {
                 self.collect()?;
                 self.retry_waits()?;
             }
             self.expire_waits()?;
 
-            if self.clock.now >= end || self.relayed_bytes >= SLICE_BYTES {
+            if self.update_rest() || self.clock.now >= end || self.relayed_bytes >= SLICE_BYTES {
                 break;
             }
             if let Some(thread) = self.choose_thread() {
                 self.run_turn(thread)?;
                 continue;
+            }
+
+            if !self.threads.values().any(|thread| matches!(thread.state, State::Yielding(_))) {
+                self.pace = Pace::default();
             }
 
             // A short sleep is not worth a return to Partita, unless that has something to do.
@@ -260,7 +305,7 @@ impl Machine {
         for (channel, is_hung_up) in changed {
             match channel {
                 Channel::Socket(id) => self.relay(id, is_hung_up)?,
-                Channel::Timer(id) if is_hung_up => self.timers.close_descriptor(id),
+                Channel::Timer(id) if is_hung_up => _ = self.timers.remove(TimerKey::Descriptor(id)),
                 Channel::Timer(_) => {}
                 Channel::Job(id) => self.exchange_with_job(id)?,
             }
@@ -268,18 +313,42 @@ impl Machine {
         Ok(())
     }
 
-    /// Drops unsynced writes, after all processes were killed.
+    /// Undoes unsynced changes, after all processes were killed.
     pub fn lose_power(&mut self, loss: PowerLoss) -> io::Result<DiskLoss> {
         assert!(self.processes.is_empty(), "a crash kills the processes first");
-        let files = self.page_cache.lose_power(PowerLoss { at: loss.at.max(self.clock.now), ..loss })?;
-        Ok(DiskLoss { files, mapped_files: self.page_cache.writable_mappings() })
+        self.network.free_ports();
+
+        let (loss, restored) = self.disk.lose_power(PowerLoss { at: loss.at.max(self.clock.now), ..loss })?;
+        for (old, new) in restored {
+            self.files.set_times([self.sandbox.device, new], self.files.modified([self.sandbox.device, old]));
+        }
+        Ok(loss)
+    }
+
+    /// Gives a machine without processes a data folder that is wholly on its disk.
+    pub fn replace_files(&mut self, files: &[PackedFile]) -> io::Result<()> {
+        let folder = self.sandbox.data_folder();
+        sandbox::empty_folder(&folder)?;
+        self.disk.forget_changes();
+        archive::unpack(&folder, files, &mut self.files)
     }
 
     /// Kills all processes, and leaves the machine as after a restart.
-    pub fn kill(mut self) -> io::Result<Self> {
+    pub fn kill(mut self, is_silent: bool) -> io::Result<Self> {
         self.kill_processes().map_err(|failure| self.internal_error(&failure))?;
         self.sandbox.forget_volatile_state()?;
-        self.network.close_all();
-        Ok(Self { timers: Timers::default(), jobs: BTreeMap::new(), outputs: Vec::new(), ..self })
+
+        self.network.close_all(self.clock.now);
+        if is_silent {
+            self.network.free_ports();
+        }
+        Ok(Self {
+            timers: Timers::default(),
+            jobs: BTreeMap::new(),
+            outputs: Vec::new(),
+            pace: Pace::default(),
+            rest: Rest::None,
+            ..self
+        })
     }
 }

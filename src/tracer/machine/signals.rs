@@ -4,7 +4,7 @@ use std::fs;
 
 use super::Machine;
 use super::thread::State;
-use crate::failure::{Result, refuse};
+use crate::failure::{Result, Unsupported, refuse};
 use crate::sys::Pid;
 use crate::sys::tracee::Tracee;
 
@@ -65,8 +65,10 @@ impl Machine {
             let masks = Masks::of(tracee);
             let state = &self.threads[&tracee].state;
             if masks.deliverable() & !taken != 0 && !matches!(state, State::Suspended | State::WaitingToExit) {
-                if matches!(state, State::Waiting(_)) {
-                    self.interrupt_wait(tracee)?;
+                match state {
+                    State::Waiting(_) => self.interrupt_wait(tracee)?,
+                    State::Spinning { .. } => self.thread(tracee).state = State::Ready,
+                    _ => {}
                 }
                 self.urgent.push_back(tracee);
                 taken |= masks.deliverable();
@@ -86,6 +88,21 @@ impl Machine {
         processes.into_iter().try_for_each(|process| self.notice_signal(process, None))
     }
 
+    /// Wakes the processes to which the kernel has sent SIGIO since the last call.
+    pub(super) fn notice_io_signals(&mut self) -> Result<()> {
+        if std::mem::replace(&mut self.activity_at_io_signals, self.activity) == self.activity {
+            return Ok(());
+        }
+
+        let expectant = self.processes.iter().filter(|(_, process)| process.expects_io_signals);
+        for process in Vec::from_iter(expectant.map(|(&pid, _)| pid)) {
+            if Masks::of(Tracee(process)).pending_for_process & signal_bit(libc::SIGIO) != 0 {
+                self.notice_signal(process, None)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Lets a thread take the signal at which it has stopped.
     pub(super) fn pass_signal(&mut self, tracee: Tracee, signal: i32) -> Result<()> {
         let is_caught = Masks::of(tracee).caught & signal_bit(signal) != 0;
@@ -93,9 +110,7 @@ impl Machine {
 
         // The kernel removes the handler if an emulated instruction faults while SIGSEGV is blocked.
         if signal == libc::SIGSEGV && !is_caught && self.processes[&process].handles_segmentation_faults {
-            return refuse(
-                "had a segmentation fault, for which the emulation of `rdtsc` or `cpuid` may have removed its handler",
-            );
+            return refuse(Unsupported::LostFaultHandler);
         }
 
         let thread = self.thread(tracee);

@@ -5,7 +5,7 @@ use std::{fs, io};
 
 use super::Machine;
 use super::clock::SECOND;
-use crate::failure::{Failure, Result, refuse};
+use crate::failure::{Failure, Result, Unsupported, refuse};
 use crate::sys::tracee::{Tracee, Until};
 use crate::sys::{self, WATCHDOG_PERIOD_MICROS};
 
@@ -31,7 +31,16 @@ struct Watch {
     last_processor_time: u64,
     idle_periods: i64,
     spin_checks: usize,
-    has_interrupted: bool,
+    /// The look for which it has stopped the running thread.
+    look: Option<Look>,
+}
+
+/// The kinds of search for a spin.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Look {
+    /// It finds only a loop that is as short as the thread's last one.
+    Quick,
+    Thorough,
 }
 
 impl Stops {
@@ -39,9 +48,9 @@ impl Stops {
         self.watch = None;
     }
 
-    /// Returns whether the watchdog has stopped the running thread since the last call of this function.
-    pub fn take_interruption(&mut self) -> bool {
-        self.watch.as_mut().is_some_and(|watch| std::mem::take(&mut watch.has_interrupted))
+    /// Returns the look for which the watchdog has stopped the running thread since the last call of this function.
+    pub fn take_look(&mut self) -> Option<Look> {
+        self.watch.as_mut()?.look.take()
     }
 
     /// Reaps the orphans that have ended, and forgets the statuses of threads that are gone.
@@ -94,7 +103,7 @@ impl Machine {
     fn look_at(&mut self, tracee: Tracee, may_spin: bool) -> Result<()> {
         sys::exit_if_abandoned();
         if may_spin && self.resident_bytes() > MOST_RESIDENT_GIBIBYTES << 30 {
-            return refuse(format!("brought its machine to the limit of {MOST_RESIDENT_GIBIBYTES} GiB of memory"));
+            return refuse(Unsupported::FullMemory { gibibytes: MOST_RESIDENT_GIBIBYTES });
         }
 
         let now = sys::processor_time(self.threads.get(&tracee).map_or(tracee.0, |thread| thread.process));
@@ -111,27 +120,24 @@ impl Machine {
         let computed = watch.computed_nanos;
 
         if watch.idle_periods * WATCHDOG_PERIOD_MICROS > MOST_BLOCKED_SECONDS * 1_000_000 {
-            return refuse(format!("was blocked in the kernel for {MOST_BLOCKED_SECONDS} real seconds"));
+            return refuse(Unsupported::BlockedInKernel { seconds: MOST_BLOCKED_SECONDS });
         }
         if computed > MOST_COMPUTING_SECONDS * SECOND {
-            return refuse_endless_computation();
+            return refuse(Unsupported::EndlessComputation { seconds: MOST_COMPUTING_SECONDS });
         }
-        if may_spin && SPIN_CHECKS_NANOS.get(watch.spin_checks).is_some_and(|&due| computed > due) {
-            watch.spin_checks += 1;
-            watch.has_interrupted = true;
-            tracee.interrupt()?;
+        if !may_spin {
+            return Ok(());
         }
-        Ok(())
-    }
 
-    /// Each sleep of a spinning thread restarts the watchdog, so the spins have to add up to its limit.
-    pub(super) fn count_spin(&mut self, tracee: Tracee) -> Result<()> {
-        let thread = self.thread(tracee);
-        thread.spins += 1;
-        if thread.spins * SPIN_CHECKS_NANOS[0] > MOST_COMPUTING_SECONDS * SECOND {
-            return refuse_endless_computation();
+        if SPIN_CHECKS_NANOS.get(watch.spin_checks).is_some_and(|&due| computed > due) {
+            watch.spin_checks += 1;
+            watch.look = Some(Look::Thorough);
+        } else if self.threads[&tracee].known_spin.is_some() {
+            watch.look.get_or_insert(Look::Quick);
+        } else {
+            return Ok(());
         }
-        Ok(())
+        Ok(tracee.interrupt()?)
     }
 
     /// Returns the memory of all processes. Shared pages count once, for the process that has the most of them.
@@ -148,8 +154,4 @@ impl Machine {
         }
         (private_pages + shared_pages) * sys::PAGE_BYTES
     }
-}
-
-fn refuse_endless_computation() -> Result<()> {
-    refuse(format!("computed for {MOST_COMPUTING_SECONDS} processor seconds without a system call"))
 }

@@ -3,10 +3,12 @@
 use std::os::fd::OwnedFd;
 
 use super::clock::Deadline;
+use super::spins::Spin;
 use crate::calls::call::Call;
 use crate::calls::epoll::EpollWait;
 use crate::calls::futex::FutexWait;
-use crate::protocol::JobId;
+use crate::calls::scheduling::Scheduling;
+use crate::protocol::{DiskCall, JobId, StreamId};
 use crate::sys::Pid;
 use crate::sys::tracee::Tracee;
 
@@ -25,6 +27,10 @@ pub struct Process {
     pub handles_segmentation_faults: bool,
     /// The reading of its clocks of processor time.
     pub processor_nanos: u64,
+    /// The monotonic time of its `fork`.
+    pub started_at: u64,
+    /// Whether it has set `O_ASYNC` on a descriptor.
+    pub expects_io_signals: bool,
 }
 
 #[derive(Debug)]
@@ -36,23 +42,31 @@ pub struct Thread {
     /// The call that it makes again when it resumes.
     pub repeated_call: Option<Box<Call>>,
     pub is_exiting_alone: bool,
-    pub calls_since_wait: u64,
+    pub scheduling: Scheduling,
     pub empty_polls: u64,
-    /// The times that it was found spinning since its last system call.
-    pub spins: u64,
+    /// The number of its very short sleeps.
+    pub naps: u64,
+    /// The loop in which it was last found spinning.
+    pub known_spin: Option<Spin>,
+    /// The monotonic time since which it has spun without a system call.
+    pub spinning_since: Option<u64>,
+    pub last_disk_call: Option<DiskCall>,
 }
 
 impl Thread {
-    pub const fn new(process: Pid) -> Self {
+    pub const fn new(process: Pid, scheduling: Scheduling) -> Self {
         Self {
             process,
             state: State::Ready,
             signal: 0,
             repeated_call: None,
             is_exiting_alone: false,
-            calls_since_wait: 0,
+            scheduling,
             empty_polls: 0,
-            spins: 0,
+            naps: 0,
+            known_spin: None,
+            spinning_since: None,
+            last_disk_call: None,
         }
     }
 }
@@ -62,6 +76,14 @@ pub enum State {
     Ready,
     /// Its call has its result, but takes until this monotonic time.
     Delayed(u64),
+    /// It makes its call again when the faults of the disk change.
+    Stalled,
+    /// As `Delayed`, after a yield or a poll that found nothing. Its machine does not count as idle.
+    Yielding(u64),
+    /// It loops until another thread changes its memory. Even then it runs only from this monotonic time on.
+    Spinning {
+        not_before: u64,
+    },
     Waiting(Box<Wait>),
     /// It waits in `vfork` for its child.
     Suspended,
@@ -87,6 +109,8 @@ pub enum Reason {
     Epoll(EpollWait),
     Futex(FutexWait),
     Sleep,
+    /// A `close` has taken place, and waits for the peer to take the last bytes.
+    Linger(StreamId),
 }
 
 /// The events after which it is worth repeating a call. A signal or the end of a process always is one.
@@ -101,9 +125,11 @@ pub enum Interest {
 impl State {
     pub fn deadline(&self) -> Deadline {
         match self {
-            Self::Delayed(until) => Deadline::Monotonic(*until),
+            Self::Delayed(until) | Self::Yielding(until) => Deadline::Monotonic(*until),
             Self::Waiting(wait) => wait.call.deadline.unwrap_or_default(),
-            Self::Ready | Self::Suspended | Self::WaitingToExit => Deadline::Never,
+            Self::Ready | Self::Stalled | Self::Spinning { .. } | Self::Suspended | Self::WaitingToExit => {
+                Deadline::Never
+            }
         }
     }
 }

@@ -4,20 +4,21 @@ use partita_kernel::Draw;
 
 use super::Machine;
 use super::clock::TICK_NANOS;
+use super::crash_points::Rest;
+use super::stops::Look;
 use super::thread::{State, Thread};
 use crate::calls::call::{Call, Outcome};
-use crate::failure::{Failure, Result, refuse};
+use crate::failure::{Failure, Result, error_result};
+use crate::sys;
 use crate::sys::tracee::{Tracee, Until};
 
 const MOST_CALLS_IN_TURN: u64 = 64;
 
-/// A thread that has made this many calls without a wait polls for something. It then sleeps after each turn, or a simulated second
-/// would take minutes.
-const CALLS_OF_BUSY_LOOP: u64 = 20_000;
-const BUSY_LOOP_SLEEP_NANOS: u64 = 500_000;
+/// A new process or program costs as much as this many calls.
+const CALLS_OF_START: u64 = 50;
 
-/// The sleep of a thread that spins on memory, during which the thread that it waits for can run.
-const SPIN_SLEEP_NANOS: u64 = 1_000_000;
+/// The watchdog looks this soon at a thread that has spun before.
+const EARLY_LOOK_MICROS: i64 = 300;
 
 impl Machine {
     pub fn thread(&mut self, tracee: Tracee) -> &mut Thread {
@@ -27,11 +28,15 @@ impl Machine {
     pub(super) fn run_turn(&mut self, tracee: Tracee) -> Result<()> {
         self.clock.now += TICK_NANOS;
         self.stops.note_progress();
+        self.release_spinning_threads();
 
         let process = self.thread(tracee).process;
-        match self.run_calls(tracee) {
+        let result = self.run_calls(tracee);
+        self.clock.now += self.pace.take_time();
+
+        match result {
             Err(Failure::Died(status)) => self.bury(tracee, status),
-            Err(Failure::Refused(action)) => refuse(format!("{} {action}", self.processes[&process].command)),
+            Err(failure @ Failure::Refused { .. }) => Err(failure.of_command(&self.processes[&process].command)),
             other => other,
         }
     }
@@ -50,21 +55,25 @@ impl Machine {
                     }
                 }
                 libc::PTRACE_EVENT_CLONE | libc::PTRACE_EVENT_FORK | libc::PTRACE_EVENT_VFORK => {
+                    self.pace.count(CALLS_OF_START);
                     self.adopt_child(tracee, status >> 16 == libc::PTRACE_EVENT_VFORK)?;
                 }
-                libc::PTRACE_EVENT_EXEC => self.finish_exec(tracee)?,
+                libc::PTRACE_EVENT_EXEC => {
+                    self.pace.count(CALLS_OF_START);
+                    self.finish_exec(tracee)?;
+                }
                 libc::PTRACE_EVENT_STOP if libc::WSTOPSIG(status) != libc::SIGTRAP => {
                     return self.stop_process(tracee);
                 }
                 libc::PTRACE_EVENT_STOP => {
                     // The watchdog comes at any real time, so a look that finds nothing must leave no mark.
-                    let is_spinning = self.stops.take_interruption() && self.is_spinning(tracee)?;
+                    let look = self.stops.take_look();
+                    let is_spinning = look.is_some() && self.is_spinning(tracee, look == Some(Look::Thorough))?;
                     self.count_readings(tracee, &mut calls_left);
                     if !is_spinning {
                         continue;
                     }
-                    self.count_spin(tracee)?;
-                    self.thread(tracee).state = State::Delayed(self.clock.now + SPIN_SLEEP_NANOS);
+                    self.rest_spinning_thread(tracee);
                 }
                 _ if libc::WSTOPSIG(status) == libc::SIGSEGV && self.emulate_instruction(tracee)? => {
                     self.note_calls(tracee, 1, &mut calls_left);
@@ -75,16 +84,8 @@ impl Machine {
                 }
             }
 
-            let now = self.clock.now;
-            let gives_way = calls_left == 0 || !self.urgent.is_empty();
-            let thread = self.thread(tracee);
-            if !matches!(thread.state, State::Ready) {
-                return Ok(());
-            }
-            if gives_way {
-                if thread.calls_since_wait > CALLS_OF_BUSY_LOOP {
-                    thread.state = State::Delayed(now + BUSY_LOOP_SLEEP_NANOS);
-                }
+            let gives_way = calls_left == 0 || !self.urgent.is_empty() || self.rest == Rest::Due;
+            if gives_way || !matches!(self.thread(tracee).state, State::Ready) {
                 return Ok(());
             }
         }
@@ -96,6 +97,10 @@ impl Machine {
         let readings = if self.lends_readings && self.urgent.is_empty() { calls_left.saturating_sub(1) } else { 0 };
         self.lent_clock.lend(readings, self.clock.now, self.clock.wall_offset);
 
+        if self.thread(tracee).known_spin.is_some() {
+            sys::set_watchdog(EARLY_LOOK_MICROS)?;
+        }
+        sys::traps::set();
         tracee.resume(Until::NextEvent, std::mem::take(&mut self.thread(tracee).signal))?;
         let status = self.next_stop(tracee, true);
         self.count_readings(tracee, calls_left);
@@ -112,8 +117,9 @@ impl Machine {
 
     fn note_calls(&mut self, tracee: Tracee, calls: u64, calls_left: &mut u64) {
         *calls_left = calls_left.saturating_sub(calls);
-        self.thread(tracee).calls_since_wait += calls;
-        self.thread(tracee).spins = 0;
+        self.pace.count(calls);
+        self.calls_of_slice += calls;
+        self.thread(tracee).spinning_since = None;
         self.stops.note_progress();
     }
 
@@ -122,8 +128,10 @@ impl Machine {
     fn handle_call(&mut self, tracee: Tracee, is_last: bool) -> Result<bool> {
         let thread = self.thread(tracee);
         let mut call = Call::at_stop(tracee, thread.process, thread.repeated_call.take().as_deref())?;
-        let outcome = match self.dispatch(&mut call) {
-            Err(Failure::Errno(errno)) => Outcome::Answer(-i64::from(errno)),
+        self.note_target_of(&call);
+
+        let outcome = match self.dispatch_under_disk_faults(&mut call) {
+            Err(Failure::Errno(errno)) => Outcome::Answer(error_result(errno)),
             other => other?,
         };
 
@@ -138,9 +146,19 @@ impl Machine {
                 call.answer(result)?;
                 self.thread(tracee).state = State::Delayed(self.clock.now + nanos);
             }
+            Outcome::Yield { result, nanos } => {
+                call.answer(result)?;
+                self.thread(tracee).state = State::Yielding(self.clock.now + nanos);
+            }
             Outcome::Repeat => {
                 call.rewind()?;
                 self.thread(tracee).repeated_call = Some(Box::new(call));
+            }
+            Outcome::Postpone(state) => {
+                call.rewind()?;
+                call.was_delayed = matches!(state, State::Delayed(_));
+                self.thread(tracee).repeated_call = Some(Box::new(call));
+                self.thread(tracee).state = state;
             }
             Outcome::Wait { reason, result_at_deadline } => self.begin_wait(call, reason, result_at_deadline)?,
             Outcome::WaitToExit => self.thread(tracee).state = State::WaitingToExit,

@@ -6,9 +6,10 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use super::Machine;
 use super::clock::Deadline;
+use super::crash_points::Rest;
 use super::thread::{Interest, Reason, State, Wait};
 use crate::calls::call::{Call, RESTART_UNLESS_HANDLED, RESTART_WITH_SA_RESTART};
-use crate::failure::Result;
+use crate::failure::{Errno, Result};
 use crate::sys::tracee::Tracee;
 use crate::sys::{self, Pid};
 
@@ -19,7 +20,6 @@ impl Machine {
         }
 
         let thread = self.thread(call.tracee);
-        thread.calls_since_wait = 0;
         thread.empty_polls = 0;
         thread.state = State::Waiting(Box::new(Wait { call, reason, result_at_deadline }));
         Ok(())
@@ -60,8 +60,10 @@ impl Machine {
     /// Lets a waiting thread take a pending signal.
     pub fn interrupt_wait(&mut self, tracee: Tracee) -> Result<()> {
         let Wait { mut call, reason, .. } = *self.take_wait(tracee);
-        if !matches!(reason, Reason::Kernel { .. }) {
-            self.prepare_restart(&mut call)?;
+        match reason {
+            Reason::Kernel { .. } => {}
+            Reason::Linger(_) => return call.answer(0),
+            Reason::Epoll(_) | Reason::Futex(_) | Reason::Sleep => self.prepare_restart(&mut call)?,
         }
         _ = self.report_time_left(&call);
         self.thread(tracee).repeated_call = Some(Box::new(call));
@@ -85,6 +87,7 @@ impl Machine {
 
     /// Repeats the calls that may be able to finish now.
     pub(super) fn retry_waits(&mut self) -> Result<()> {
+        self.notice_io_signals()?;
         for tracee in self.waiting_threads(|wait| matches!(wait.reason, Reason::Epoll(_))) {
             self.finish_epoll_if_ready(tracee)?;
         }
@@ -112,7 +115,8 @@ impl Machine {
             Reason::Kernel { interest: Interest::OnlySignals, .. }
             | Reason::Epoll(_)
             | Reason::Futex(_)
-            | Reason::Sleep => false,
+            | Reason::Sleep
+            | Reason::Linger(_) => false,
         }
     }
 
@@ -124,7 +128,7 @@ impl Machine {
             let mut polled = [PollFd::new(descriptor.as_fd(), PollFlags::from_bits_retain(events))];
             loop {
                 match poll(&mut polled, PollTimeout::ZERO) {
-                    Err(nix::Error::EINTR) => {}
+                    Err(Errno::EINTR) => {}
                     result => return result != Ok(0),
                 }
             }
@@ -133,7 +137,7 @@ impl Machine {
 
     pub(super) fn expire_waits(&mut self) -> Result<()> {
         for thread in self.threads.values_mut() {
-            if matches!(thread.state, State::Delayed(until) if until <= self.clock.now) {
+            if matches!(thread.state, State::Delayed(until) | State::Yielding(until) if until <= self.clock.now) {
                 thread.state = State::Ready;
             }
         }
@@ -160,13 +164,20 @@ impl Machine {
     pub(super) fn next_deadlines(&self) -> (Option<u64>, Option<u64>) {
         let mut monotonic = self.ready_threads().next().map(|_| self.clock.now);
         let mut wall = None;
-        for deadline in self.threads.values().map(|thread| thread.state.deadline()).chain(self.timers.deadlines()) {
+        let of_threads = self.threads.values().map(|thread| thread.state.deadline());
+        for deadline in of_threads.chain(self.timers.deadlines()).chain(self.network.delays.deadlines()) {
             let (earliest, at) = match deadline {
                 Deadline::Never => continue,
                 Deadline::Monotonic(at) => (&mut monotonic, at.max(self.clock.now)),
                 Deadline::Wall(at) => (&mut wall, at),
             };
             *earliest = Some(earliest.map_or(at, |other: u64| other.min(at)));
+        }
+
+        // Whatever is due during a rest happens at its end.
+        if let Rest::Until(end) = self.rest {
+            monotonic = monotonic.map(|at| at.max(end));
+            wall = wall.map(|at| at.max(self.clock.wall() + (end - self.clock.now.min(end))));
         }
         (monotonic, wall)
     }

@@ -6,22 +6,23 @@ use syscalls::Sysno;
 
 use super::Network;
 use crate::calls::call::Call;
-use crate::failure::{Result, fail, refuse};
+use crate::failure::{Errno, Result, Unsupported, fail, refuse};
+use crate::sys::abi::{InternetAddress, MessageHeader};
 use crate::sys::tracee::Tracee;
 
-const ADDRESS_BYTES: i32 = 16;
+const ADDRESS_BYTES: i32 = size_of::<InternetAddress>() as i32;
 
 pub const UNBOUND: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
 
 pub fn read_address(tracee: Tracee, address: u64, length: i32) -> Result<SocketAddrV4> {
     if length < ADDRESS_BYTES {
-        return fail(libc::EINVAL);
+        return fail(Errno::EINVAL);
     }
-    let [word] = tracee.read_words(address)?;
-    if i32::from(word as u16) != libc::AF_INET {
-        return fail(libc::EAFNOSUPPORT);
+    let InternetAddress { family, port, address, .. } = tracee.read_value(address)?;
+    if i32::from(family) != libc::AF_INET {
+        return fail(Errno::EAFNOSUPPORT);
     }
-    Ok(SocketAddrV4::new(Ipv4Addr::from_bits(((word >> 32) as u32).swap_bytes()), ((word >> 16) as u16).swap_bytes()))
+    Ok(SocketAddrV4::new(address.into(), u16::from_be_bytes(port)))
 }
 
 /// Writes an address and its length as `getsockname` does, unless the pointer is null.
@@ -29,11 +30,35 @@ pub fn write_address(tracee: Tracee, place: u64, place_of_length: u64, address: 
     if place == 0 {
         return Ok(());
     }
-    let family = (libc::AF_INET as u16).to_le_bytes();
-    let bytes = [&family[..], &address.port().to_be_bytes(), &address.ip().octets(), &[0; 8]].concat();
-    let room = tracee.read_int(place_of_length)?.clamp(0, ADDRESS_BYTES);
-    tracee.write(place, &bytes[..room as usize])?;
-    tracee.write_int(place_of_length, ADDRESS_BYTES)
+    let written = InternetAddress {
+        family: libc::AF_INET as u16,
+        port: address.port().to_be_bytes(),
+        address: address.ip().octets(),
+        zero: [0; 8],
+    };
+    let room = tracee.read_value::<i32>(place_of_length)?.clamp(0, ADDRESS_BYTES);
+    tracee.write(place, &bytemuck::bytes_of(&written)[..room as usize])?;
+    tracee.write_value(place_of_length, &ADDRESS_BYTES)
+}
+
+/// The address of a Unix socket.
+pub enum LocalAddress {
+    Abstract(Vec<u8>),
+    Path(Vec<u8>),
+}
+
+/// Returns `None` for any other address, whose error the kernel reports.
+pub fn read_local_address(tracee: Tracee, address: u64, length: i32) -> Result<Option<LocalAddress>> {
+    if address == 0 || !(3..=size_of::<libc::sockaddr_un>() as i32).contains(&length) {
+        return Ok(None);
+    }
+    let bytes = tracee.read(address, length as usize)?;
+    let Some(path) = bytes.strip_prefix(&(libc::AF_UNIX as u16).to_le_bytes()) else { return Ok(None) };
+
+    Ok(Some(match path.split_first() {
+        Some((0, name)) => LocalAddress::Abstract(name.to_vec()),
+        _ => LocalAddress::Path(path.split(|&byte| byte == 0).next().unwrap_or_default().to_vec()),
+    }))
 }
 
 /// Returns the pointer and the length of the address to which a call sends. `header` points to its `msghdr`, if it has one.
@@ -41,7 +66,7 @@ pub fn destination_of(call: &Call, header: u64) -> Result<(u64, i32)> {
     match call.number {
         Sysno::sendto => Ok((call.arguments[4], call.int(5))),
         Sysno::sendmsg | Sysno::sendmmsg => {
-            call.tracee.read_words(header).map(|[address, length]| (address, length as i32))
+            call.tracee.read_value(header).map(|header: MessageHeader| (header.name, header.name_length))
         }
         _ => Ok((0, 0)),
     }
@@ -60,7 +85,7 @@ impl Network {
         } else if matches!(ip.octets(), [10, 228..=255, ..]) {
             Ok(SocketAddrV4::new(self.address, address.port()))
         } else {
-            fail(libc::EADDRNOTAVAIL)
+            fail(Errno::EADDRNOTAVAIL)
         }
     }
 
@@ -70,16 +95,16 @@ impl Network {
             peer.set_ip(Ipv4Addr::LOCALHOST);
         }
         if peer.ip().is_multicast() || peer.ip().is_broadcast() {
-            return refuse("used multicast or broadcast");
+            return refuse(Unsupported::Feature("multicast or broadcast"));
         }
         if !matches!(peer.ip().octets(), [10 | 127, ..]) {
-            return fail(libc::ENETUNREACH);
+            return fail(Errno::ENETUNREACH);
         }
 
         if local.ip().is_unspecified() {
             local.set_ip(if is_localhost(*peer.ip()) { Ipv4Addr::LOCALHOST } else { self.address });
         } else if is_localhost(*local.ip()) && !is_localhost(*peer.ip()) && *peer.ip() != self.address {
-            return fail(libc::EINVAL);
+            return fail(Errno::EINVAL);
         }
         Ok([local, peer])
     }

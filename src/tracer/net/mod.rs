@@ -5,7 +5,9 @@
 //! but a loopback interface, so a packet that the tracer has missed reaches no other machine.
 
 mod address;
+mod delays;
 mod options;
+mod ports;
 mod relay;
 mod tcp;
 mod udp;
@@ -24,12 +26,16 @@ use syscalls::Sysno;
 
 use crate::calls::call::{Call, Outcome};
 use crate::calls::{Descriptor, DescriptorKind};
-use crate::failure::{Result, fail, refuse};
+use crate::failure::{Errno, Result, Unsupported, fail, refuse};
 use crate::machine::thread::Interest;
 use crate::machine::{Channel, Machine};
 use crate::protocol::StreamId;
 use crate::sandbox::Sandbox;
+use address::{LocalAddress, read_local_address};
+use delays::Delays;
+use ports::Claim;
 use tcp::TcpSocket;
+pub use tcp::WaitingConnection;
 use udp::DatagramGate;
 
 /// The abstract address at which the tracer accepts the other ends of simulated descriptors.
@@ -43,6 +49,9 @@ const EPHEMERAL_PORTS: Range<u16> = 32_768..61_000;
 pub struct Network {
     /// The simulated descriptors, by the inodes of the ends that processes have.
     pub channels: BTreeMap<u64, Channel>,
+    /// Whether any socket has had a time to linger, so that `close` has to look at its descriptor.
+    pub may_linger: bool,
+    pub delays: Delays,
     address: Ipv4Addr,
     hub: UnixListener,
     gate: DatagramGate,
@@ -51,6 +60,8 @@ pub struct Network {
     streams: BTreeMap<StreamId, u64>,
     /// The inodes of the UDP sockets that are shut down for writing.
     shut_udp_sockets: BTreeSet<u64>,
+    /// For each port, its last connection in the state TIME_WAIT, with the end of that state.
+    time_waits: BTreeMap<u16, (Claim, u64)>,
     ports_used: u16,
 }
 
@@ -66,6 +77,8 @@ impl Network {
         sandbox.enter_network()?;
         Ok(Self {
             channels: BTreeMap::new(),
+            may_linger: false,
+            delays: Delays::default(),
             address,
             hub: UnixListener::bind_addr(&SocketAddr::from_abstract_name(HUB)?)?,
             gate: DatagramGate::open(address)?,
@@ -73,11 +86,18 @@ impl Network {
             listeners: BTreeSet::new(),
             streams: BTreeMap::new(),
             shut_udp_sockets: BTreeSet::new(),
+            time_waits: BTreeMap::new(),
             ports_used: 0,
         })
     }
 
-    pub fn close_all(&mut self) {
+    pub fn free_ports(&mut self) {
+        self.time_waits.clear();
+    }
+
+    pub fn close_all(&mut self, now: u64) {
+        Vec::from_iter(self.sockets.keys().copied()).into_iter().for_each(|id| self.begin_time_wait(id, now));
+        self.delays = Delays::default();
         self.channels.clear();
         self.sockets.clear();
         self.listeners.clear();
@@ -98,7 +118,7 @@ impl Machine {
         call.replace(Sysno::socket, &[libc::AF_UNIX as u64, kind as u64, 0])?;
         let number = self.execute(call)?;
         if number < 0 {
-            return fail(-number as i32);
+            return fail(Errno::from_raw(-number as i32));
         }
 
         let descriptor = self.descriptor(call, number as i32)?;
@@ -117,14 +137,16 @@ impl Machine {
         let kind = call.int(1) & !(libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC);
         match (call.int(0), kind, call.int(2)) {
             (libc::AF_UNIX, ..) => Ok(Outcome::Pass),
-            _ if call.number == Sysno::socketpair => fail(libc::EOPNOTSUPP),
+            _ if call.number == Sysno::socketpair => fail(Errno::EOPNOTSUPP),
             (libc::AF_INET, libc::SOCK_STREAM, 0 | libc::IPPROTO_TCP) => self.create_tcp_socket(call),
             (libc::AF_INET, libc::SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Ok(Outcome::Pass),
             // It only lists the loopback interface of the machine.
             (libc::AF_NETLINK, _, libc::NETLINK_ROUTE) => Ok(Outcome::Pass),
-            (libc::AF_INET, libc::SOCK_RAW, _) | (libc::AF_PACKET, ..) => refuse("opened a raw socket"),
-            (libc::AF_INET | libc::AF_NETLINK, ..) => fail(libc::EPROTONOSUPPORT),
-            _ => fail(libc::EAFNOSUPPORT),
+            (libc::AF_INET, libc::SOCK_RAW, _) | (libc::AF_PACKET, ..) => {
+                refuse(Unsupported::Feature("a raw socket"))
+            }
+            (libc::AF_INET | libc::AF_NETLINK, ..) => fail(Errno::EPROTONOSUPPORT),
+            _ => fail(Errno::EAFNOSUPPORT),
         }
     }
 
@@ -132,13 +154,14 @@ impl Machine {
         let descriptor = self.descriptor(call, call.int(0))?;
         match (descriptor.kind, call.number) {
             (DescriptorKind::Tcp(id), _) => self.control_tcp_socket(call, id, &descriptor),
-            (DescriptorKind::Timer(_), _) => fail(libc::ENOTSOCK),
-            (_, Sysno::setsockopt) if options::reveals_real_time(call) => fail(libc::ENOPROTOOPT),
+            (DescriptorKind::Timer(_), _) => fail(Errno::ENOTSOCK),
+            (_, Sysno::setsockopt) if options::reveals_real_time(call) => fail(Errno::ENOPROTOOPT),
             (DescriptorKind::Udp, _) => self.control_udp_socket(call, &descriptor),
             (_, Sysno::connect) => {
                 self.check_local_address(call, call.arguments[1], call.int(2))?;
                 self.wait_for(call, Interest::Anything)
             }
+            (_, Sysno::bind) => self.bind_local_socket(call),
             (_, Sysno::accept | Sysno::accept4) => match self.attempt(call)? {
                 Some(result) => {
                     self.activity += 1;
@@ -161,22 +184,25 @@ impl Machine {
 
     /// Refuses the Unix sockets of the host. A read-only mount does not keep a process from connecting to them.
     fn check_local_address(&self, call: &Call, address: u64, length: i32) -> Result<()> {
-        if address == 0 || !(3..=size_of::<libc::sockaddr_un>() as i32).contains(&length) {
-            return Ok(());
-        }
-        let bytes = call.tracee.read(address, length as usize)?;
-        let (family, path) = bytes.split_at(2);
-        if family != (libc::AF_UNIX as u16).to_le_bytes() {
-            return Ok(());
-        }
-
-        let is_own = match path.split_first() {
-            Some((0, name)) => name != HUB,
-            _ => {
-                let path = path.split(|&byte| byte == 0).next().unwrap_or_default();
-                self.sandbox.owns(fstat(self.find_file(call, libc::AT_FDCWD, path, true)?)?.st_dev)
+        let is_own = match read_local_address(call.tracee, address, length)? {
+            None => true,
+            Some(LocalAddress::Abstract(name)) => name != HUB,
+            Some(LocalAddress::Path(path)) => {
+                self.sandbox.owns(fstat(self.find_file(call, libc::AT_FDCWD, &path, true)?)?.st_dev)
             }
         };
-        if is_own { Ok(()) } else { fail(libc::EACCES) }
+        if is_own { Ok(()) } else { fail(Errno::EACCES) }
+    }
+
+    fn bind_local_socket(&mut self, call: &mut Call) -> Result<Outcome> {
+        self.activity += 1;
+        let result = self.execute(call)?;
+        if result == 0
+            && let Some(LocalAddress::Path(path)) = read_local_address(call.tracee, call.arguments[1], call.int(2))?
+            && let Ok(Some(place)) = self.find_place(call, libc::AT_FDCWD, &path)
+        {
+            self.note_new_name(call, &place);
+        }
+        Ok(Outcome::Answer(result))
     }
 }

@@ -1,12 +1,18 @@
 //! Moves bytes and events between the tracer's ends of TCP sockets and Partita's stack.
 
+use std::fs;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddrV4};
+use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 
-use super::tcp::{BALLAST, State, TcpSocket, WaitingConnection};
-use crate::failure::Result;
+use nix::sys::socket::{MsgFlags, send};
+
+use super::BUFFER_BYTES;
+use super::tcp::{State, TcpSocket, WaitingConnection};
+use crate::failure::{Errno, Result};
 use crate::machine::Machine;
 use crate::protocol::{Output, StreamId};
+use crate::sys;
 
 #[derive(Debug, Default)]
 pub struct RelayState {
@@ -16,7 +22,7 @@ pub struct RelayState {
     is_full: bool,
     /// Whether Partita's stack has no room for the process's bytes.
     is_held: bool,
-    is_hung_up: bool,
+    pub is_hung_up: bool,
     has_reported_shutdown: bool,
     has_dropped_bytes: bool,
     /// The end of the stream or the error that follows the undelivered bytes.
@@ -26,7 +32,7 @@ pub struct RelayState {
 #[derive(Clone, Copy, Debug)]
 enum Ending {
     Orderly,
-    Error(i32),
+    Error(Errno),
 }
 
 impl Machine {
@@ -37,38 +43,30 @@ impl Machine {
     }
 
     pub fn finish_handshake(&mut self, stream: StreamId) -> Result<()> {
-        if let Some((_, TcpSocket { state, end: Some(end), .. })) = self.socket_of(stream) {
-            end.read_exact(&mut BALLAST.clone())?;
+        if let Some((_, TcpSocket { state, end: Some(end), ballast, .. })) = self.socket_of(stream) {
+            end.read_exact(&mut vec![0; *ballast])?;
             *state = State::Open;
         }
         Ok(())
     }
 
-    pub fn queue_connection(
-        &mut self,
-        stream: StreamId,
-        address: SocketAddrV4,
-        local: SocketAddrV4,
-        peer: SocketAddrV4,
-    ) -> Result<()> {
+    pub(super) fn queue_connection(&mut self, address: SocketAddrV4, connection: WaitingConnection) {
         let listeners = self.listeners_at(address);
         if listeners.is_empty() {
-            self.outputs.push(Output::Closed { stream, has_unread_bytes: true });
-            return Ok(());
+            return self.outputs.push(Output::Closed { stream: connection.stream, has_unread_bytes: true });
         }
 
         // Several listeners share a port with `SO_REUSEPORT`.
-        let listener = self.network.socket(listeners[usize::from(peer.port()) % listeners.len()]);
+        let listener = self.network.socket(listeners[usize::from(connection.peer.port()) % listeners.len()]);
         if let TcpSocket { state: State::Listening(queue), end: Some(end), .. } = listener {
-            queue.push_back(WaitingConnection { stream, local, peer });
+            queue.push_back(connection);
 
             // Each byte is an edge for epoll. If the buffer is full, the listener is readable already.
             _ = end.write(&[0]);
         }
-        Ok(())
     }
 
-    fn listeners_at(&self, address: SocketAddrV4) -> Vec<u64> {
+    pub(super) fn listeners_at(&self, address: SocketAddrV4) -> Vec<u64> {
         self.network.listeners.iter().copied().filter(|id| self.network.sockets[id].local == Some(address)).collect()
     }
 
@@ -77,10 +75,13 @@ impl Machine {
     }
 
     pub fn deliver_end(&mut self, stream: StreamId) -> Result<()> {
+        if let Some((_, socket)) = self.socket_of(stream) {
+            socket.has_peer_closed_first = !socket.is_shut_down;
+        }
         self.change_relay(stream, |relay| relay.ending = Some(Ending::Orderly))
     }
 
-    pub fn fail_stream(&mut self, stream: StreamId, errno: i32) -> Result<()> {
+    pub fn fail_stream(&mut self, stream: StreamId, errno: Errno) -> Result<()> {
         self.change_relay(stream, |relay| relay.ending = Some(Ending::Error(errno)))
     }
 
@@ -108,6 +109,13 @@ impl Machine {
             (State::Ended, ..) => {}
             (_, Some(Ending::Error(errno)), _) => {
                 socket.error = Some(errno);
+
+                // A Unix socket shows `POLLERR` if its peer closes with unread bytes. A handshake has left some.
+                if matches!(socket.state, State::Open)
+                    && let Some(own) = self.find_descriptor(id)
+                {
+                    _ = send(own.as_raw_fd(), &[0], MsgFlags::MSG_DONTWAIT);
+                }
                 self.end_socket(id, false);
             }
             (State::Open, _, Some(stream)) => self.take_from_process(id, stream)?,
@@ -115,6 +123,17 @@ impl Machine {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Returns a copy of a descriptor that some process has for a socket.
+    pub(super) fn find_descriptor(&self, id: u64) -> Option<OwnedFd> {
+        let wanted = format!("socket:[{}]", self.network.sockets[&id].inode);
+        self.processes.iter().find_map(|(pid, process)| {
+            let mut entries = fs::read_dir(format!("/proc/{pid}/fd")).ok()?.flatten();
+            let entry =
+                entries.find(|entry| fs::read_link(entry.path()).is_ok_and(|it| it.as_os_str() == &*wanted))?;
+            sys::copy_descriptor(process.handle.as_fd(), entry.file_name().to_str()?.parse().ok()?).ok()
+        })
     }
 
     fn pass_to_process(&mut self, id: u64, stream: StreamId) -> Result<()> {
@@ -143,7 +162,12 @@ impl Machine {
     }
 
     fn take_from_process(&mut self, id: u64, stream: StreamId) -> Result<()> {
-        let Some(TcpSocket { end: Some(end), relay, .. }) = self.network.sockets.get_mut(&id) else { return Ok(()) };
+        if self.is_corked(id) {
+            return Ok(());
+        }
+        let Some(TcpSocket { end: Some(end), relay, options, .. }) = self.network.sockets.get_mut(&id) else {
+            return Ok(());
+        };
         if relay.is_held {
             return Ok(());
         }
@@ -152,7 +176,10 @@ impl Machine {
         let result = end.read_to_end(&mut bytes);
         if !bytes.is_empty() {
             self.activity += 1;
-            self.relayed_bytes += bytes.len();
+
+            // A small buffer fills sooner, so Partita has to get its chance to hold it back sooner.
+            let weight = options.relay_buffer_bytes(libc::SO_SNDBUF).map_or(1, |size| BUFFER_BYTES / size);
+            self.relayed_bytes += weight * bytes.len();
             self.outputs.push(Output::Sent { stream, bytes: bytes.into() });
         }
 
@@ -163,6 +190,9 @@ impl Machine {
             Err(error) => return Err(error.into()),
             Ok(_) if relay.is_hung_up => {
                 let has_unread_bytes = relay.has_dropped_bytes || !relay.undelivered.is_empty();
+                if !has_unread_bytes && !self.network.socket(id).options.resets_on_close() {
+                    self.network.begin_time_wait(id, self.clock.now);
+                }
                 self.end_socket(id, has_unread_bytes);
             }
             Ok(_) if relay.has_reported_shutdown => {}
@@ -186,7 +216,7 @@ impl Machine {
         socket.relay = RelayState::default();
 
         if let Some(stream) = stream {
-            self.network.streams.remove(&stream);
+            assert_eq!(self.network.streams.remove(&stream), Some(id), "a stream has one socket");
             self.outputs.push(Output::Closed { stream, has_unread_bytes });
         }
         if let (State::Listening(queue), Some(address)) = (state, local) {

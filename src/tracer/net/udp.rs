@@ -6,7 +6,7 @@ use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 
 use nix::sys::socket::{
     AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, SockaddrIn, bind, getpeername, getsockname,
-    getsockopt, sendto, socket, sockopt,
+    getsockopt, recv, sendto, socket, sockopt,
 };
 use syscalls::Sysno;
 
@@ -14,22 +14,26 @@ use super::address::{UNBOUND, destination_of, read_address};
 use super::{EPHEMERAL_PORTS, Network};
 use crate::calls::Descriptor;
 use crate::calls::call::{Call, Outcome, SUCCESS};
-use crate::failure::{Result, fail, forwarded, refuse};
+use crate::failure::{Errno, Failure, Result, Unsupported, fail, forwarded, refuse};
 use crate::machine::Machine;
 use crate::protocol::Output;
 use crate::sys;
+use crate::sys::abi::{Buffer, CountedMessage};
 
 const LARGEST_DATAGRAM: u64 = 65_507;
 
-/// The size of `struct mmsghdr`, and the offset of its field for the number of bytes sent.
-const MESSAGE_HEADER_BYTES: u64 = 64;
-const SENT_LENGTH_OFFSET: u64 = 56;
-
+const UDP_CORK: i32 = 1;
 const UDP_SEGMENT: i32 = 103;
+
+/// The type and the code of the ICMP message "port unreachable".
+const PORT_UNREACHABLE: [u8; 2] = [3, 3];
+const IP_HEADER_BYTES: usize = 20;
 
 /// The tracer's way into the loopback interface of a machine.
 pub struct DatagramGate {
     raw: OwnedFd,
+    /// Gets a copy of each ICMP message.
+    errors: OwnedFd,
     /// A datagram to this socket follows each delivery. Once it has arrived, so has the delivery.
     marker: UdpSocket,
 }
@@ -37,32 +41,72 @@ pub struct DatagramGate {
 impl DatagramGate {
     pub fn open(own_address: Ipv4Addr) -> io::Result<Self> {
         let raw = socket(AddressFamily::Inet, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::Raw)?;
+        let errors = socket(AddressFamily::Inet, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::Icmp)?;
         sys::start_loopback(raw.as_fd(), own_address)?;
 
-        // Processes cannot bind a port this low.
+        // Processes cannot bind this address.
         let address = SocketAddrV4::new(Ipv4Addr::new(127, 255, 255, 254), 1);
         let marker = UdpSocket::bind(address)?;
         marker.connect(address)?;
-        Ok(Self { raw, marker })
+        Ok(Self { raw, errors, marker })
+    }
+
+    /// Puts a packet into the interface. Returns whether the kernel has then seen a message about a closed port.
+    fn inject(&self, packet: &[u8], destination: Ipv4Addr) -> Result<bool> {
+        sendto(
+            self.raw.as_raw_fd(),
+            packet,
+            &SockaddrIn::from(SocketAddrV4::new(destination, 0)),
+            MsgFlags::empty(),
+        )?;
+
+        // The first marker follows the packet, and the second the kernel's answer to it.
+        for _ in 0..2 {
+            self.marker.send(&[0])?;
+            while let Err(error) = self.marker.recv(&mut [0]) {
+                if error.kind() != io::ErrorKind::Interrupted {
+                    return Err(error.into());
+                }
+            }
+        }
+
+        let mut message = [0; IP_HEADER_BYTES + 2];
+        let mut is_closed = false;
+        while recv(self.errors.as_raw_fd(), &mut message, MsgFlags::MSG_DONTWAIT).is_ok() {
+            is_closed |= message[IP_HEADER_BYTES..] == PORT_UNREACHABLE;
+        }
+        Ok(is_closed)
     }
 }
 
-impl Network {
-    pub fn deliver_datagram(&self, from: SocketAddrV4, to: SocketAddrV4, bytes: &[u8]) -> Result<()> {
-        // The kernel fills in the length and the checksum of IP. A checksum of zero is none for UDP.
-        let ip_header = [0x45, 0, 0, 0, 0, 0, 0, 0, 64, libc::IPPROTO_UDP as u8, 0, 0];
-        let udp_header = [from.port(), to.port(), 8 + bytes.len() as u16, 0].map(u16::to_be_bytes);
-        let packet =
-            [&ip_header[..], &from.ip().octets(), &to.ip().octets(), udp_header.as_flattened(), bytes].concat();
-        sendto(self.gate.raw.as_raw_fd(), &packet, &SockaddrIn::from(to), MsgFlags::empty())?;
+/// The kernel fills in the length and the checksum of the outermost header.
+fn ip_packet(protocol: i32, from: Ipv4Addr, to: Ipv4Addr, payload: &[u8]) -> Vec<u8> {
+    let header = [0x45, 0, 0, 0, 0, 0, 0, 0, 64, protocol as u8, 0, 0];
+    [&header[..], &from.octets(), &to.octets(), payload].concat()
+}
 
-        self.gate.marker.send(&[0])?;
-        loop {
-            match self.gate.marker.recv(&mut [0]) {
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-                result => return Ok(result.map(drop)?),
-            }
-        }
+/// A checksum of zero is none for UDP.
+fn udp_packet(from: SocketAddrV4, to: SocketAddrV4, bytes: &[u8]) -> Vec<u8> {
+    let header = [from.port(), to.port(), 8 + bytes.len() as u16, 0].map(u16::to_be_bytes);
+    ip_packet(libc::IPPROTO_UDP, *from.ip(), *to.ip(), &[header.as_flattened(), bytes].concat())
+}
+
+/// Returns the checksum of RFC 1071, for an even number of bytes.
+fn checksum(bytes: &[u8]) -> [u8; 2] {
+    let add = |sum: u16, word: &[u8; 2]| {
+        let (sum, has_carry) = sum.overflowing_add(u16::from_be_bytes(*word));
+        sum + u16::from(has_carry)
+    };
+    (!bytes.as_chunks().0.iter().fold(0, add)).to_be_bytes()
+}
+
+impl Network {
+    /// Tells the sender of a datagram that its port is closed, with the ICMP message of RFC 792.
+    pub fn report_closed_port(&self, from: SocketAddrV4, to: SocketAddrV4) -> Result<()> {
+        let mut message = [&PORT_UNREACHABLE[..], &[0; 6], &udp_packet(from, to, &[])].concat();
+        let checksum = checksum(&message);
+        message[2..4].copy_from_slice(&checksum);
+        self.gate.inject(&ip_packet(libc::IPPROTO_ICMP, *to.ip(), *from.ip(), &message), *from.ip()).map(drop)
     }
 
     /// Binds a socket. The kernel would choose a free port at random.
@@ -73,11 +117,11 @@ impl Network {
                 address.set_port(self.next_port());
             }
             match bind(descriptor.copy.as_raw_fd(), &SockaddrIn::from(address)) {
-                Err(nix::Error::EADDRINUSE) if is_ephemeral => {}
+                Err(Errno::EADDRINUSE) if is_ephemeral => {}
                 result => return forwarded(result).map(|()| address),
             }
         }
-        fail(libc::EADDRINUSE)
+        fail(Errno::EADDRINUSE)
     }
 
     fn bound_udp_address(&mut self, descriptor: &Descriptor, ip: Ipv4Addr) -> Result<SocketAddrV4> {
@@ -87,6 +131,15 @@ impl Network {
 }
 
 impl Machine {
+    pub fn deliver_datagram(&mut self, from: SocketAddrV4, to: SocketAddrV4, bytes: &[u8]) -> Result<()> {
+        // The kernel itself tells a sender on the same machine.
+        let is_remote = !from.ip().is_loopback() && *from.ip() != self.network.address;
+        if self.network.gate.inject(&udp_packet(from, to, bytes), *to.ip())? && is_remote {
+            self.outputs.push(Output::Unreachable { from, to });
+        }
+        Ok(())
+    }
+
     pub(super) fn control_udp_socket(&mut self, call: &Call, descriptor: &Descriptor) -> Result<Outcome> {
         let address = || read_address(call.tracee, call.arguments[1], call.int(2));
         match (call.number, call.int(1), call.int(2)) {
@@ -108,8 +161,11 @@ impl Machine {
                 self.network.shut_udp_sockets.insert(descriptor.metadata.st_ino);
                 Ok(Outcome::Pass)
             }
-            (Sysno::setsockopt, libc::IPPROTO_IP, libc::IP_ADD_MEMBERSHIP) => refuse("joined a multicast group"),
-            (Sysno::setsockopt | Sysno::getsockopt, libc::IPPROTO_UDP, UDP_SEGMENT) => fail(libc::ENOPROTOOPT),
+            (Sysno::setsockopt, libc::IPPROTO_IP, libc::IP_ADD_MEMBERSHIP) => {
+                refuse(Unsupported::Feature("multicast or broadcast"))
+            }
+            (Sysno::setsockopt, libc::IPPROTO_UDP, UDP_CORK) => refuse(Unsupported::Feature("`UDP_CORK`")),
+            (Sysno::setsockopt | Sysno::getsockopt, libc::IPPROTO_UDP, UDP_SEGMENT) => fail(Errno::ENOPROTOOPT),
             _ => {
                 self.activity += 1;
                 Ok(Outcome::Pass)
@@ -118,6 +174,13 @@ impl Machine {
     }
 
     pub fn send_datagrams(&mut self, call: &Call, descriptor: &Descriptor) -> Result<Outcome> {
+        if call.message_flags() & libc::MSG_MORE != 0 {
+            return refuse(Unsupported::Feature("`MSG_MORE` on a UDP socket"));
+        }
+        if call.message_flags() & libc::MSG_OOB != 0 {
+            return fail(Errno::EOPNOTSUPP);
+        }
+
         let first_header = call.arguments[1];
         if call.number != Sysno::sendmmsg {
             return self.send_datagram(call, descriptor, first_header, &call.buffers()?).map(Outcome::Answer);
@@ -125,11 +188,15 @@ impl Machine {
 
         let count = call.int(2).clamp(0, libc::UIO_MAXIOV) as u64;
         for index in 0..count {
-            let header = first_header + index * MESSAGE_HEADER_BYTES;
-            let [_, _, buffers, buffer_count] = call.tracee.read_words(header)?;
-            match self.send_datagram(call, descriptor, header, &call.tracee.read_buffers(buffers, buffer_count)?) {
-                Ok(length) => call.tracee.write_int(header + SENT_LENGTH_OFFSET, length as i32)?,
-                Err(crate::failure::Failure::Errno(_)) if index > 0 => return Ok(Outcome::Answer(index as i64)),
+            let address = first_header + index * size_of::<CountedMessage>() as u64;
+            let mut message: CountedMessage = call.tracee.read_value(address)?;
+            let buffers = call.tracee.read_buffers(message.header.buffers, message.header.buffer_count)?;
+            match self.send_datagram(call, descriptor, address, &buffers) {
+                Ok(length) => {
+                    message.length = length as u32;
+                    call.tracee.write_value(address, &message)?;
+                }
+                Err(Failure::Errno(_)) if index > 0 => return Ok(Outcome::Answer(index as i64)),
                 Err(failure) => return Err(failure),
             }
         }
@@ -141,31 +208,28 @@ impl Machine {
         call: &Call,
         descriptor: &Descriptor,
         header: u64,
-        buffers: &[[u64; 2]],
+        buffers: &[Buffer],
     ) -> Result<i64> {
         if let errno @ 1.. = getsockopt(&descriptor.copy, sockopt::SocketError)? {
-            return fail(errno);
+            return fail(Errno::from_raw(errno));
         }
         if self.network.shut_udp_sockets.contains(&descriptor.metadata.st_ino) {
-            return fail(libc::EPIPE);
+            return fail(Errno::EPIPE);
         }
         let peer = match destination_of(call, header)? {
-            (0, _) => getpeername::<SockaddrIn>(descriptor.copy.as_raw_fd()).or(fail(libc::EDESTADDRREQ))?.into(),
+            (0, _) => getpeername::<SockaddrIn>(descriptor.copy.as_raw_fd()).or(fail(Errno::EDESTADDRREQ))?.into(),
             (address, length) => read_address(call.tracee, address, length)?,
         };
-        if buffers.iter().fold(0_u64, |sum, [_, length]| sum.saturating_add(*length)) > LARGEST_DATAGRAM {
-            return fail(libc::EMSGSIZE);
+        let length = buffers.iter().fold(0_u64, |sum, buffer| sum.saturating_add(buffer.length));
+        if length > LARGEST_DATAGRAM {
+            return fail(Errno::EMSGSIZE);
         }
 
-        let mut bytes = Vec::new();
-        for &[address, length] in buffers {
-            bytes.extend(call.tracee.read(address, length as usize)?);
-        }
+        let bytes = call.tracee.gather(buffers, length as usize)?;
         let local = self.network.bound_udp_address(descriptor, Ipv4Addr::UNSPECIFIED)?;
         let [from, to] = self.network.route(local, peer)?;
 
-        let length = bytes.len();
-        self.relayed_bytes += length;
+        self.relayed_bytes += bytes.len();
         self.outputs.push(Output::Datagram { from, to, bytes: bytes.into() });
         Ok(length as i64)
     }

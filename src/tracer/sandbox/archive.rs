@@ -4,13 +4,15 @@ use std::ffi::OsStr;
 use std::fs::{self, Permissions};
 use std::io;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
+use crate::calls::metadata::FileIdentities;
 use crate::protocol::{Bytes, PackedContent, PackedFile};
+use crate::sys::abi::TimeValue;
 
 /// Packs all folders, files and links. It leaves out sockets and FIFOs.
-pub fn pack(root: &Path) -> io::Result<Vec<PackedFile>> {
+pub fn pack(root: &Path, identities: &FileIdentities) -> io::Result<Vec<PackedFile>> {
     let mut files = Vec::new();
     let mut unvisited = vec![PathBuf::new()];
     while let Some(path) = unvisited.pop() {
@@ -28,7 +30,14 @@ pub fn pack(root: &Path) -> io::Result<Vec<PackedFile>> {
         } else {
             continue;
         };
-        files.push(PackedFile { path: bytes_of(path), mode: metadata.permissions().mode(), content });
+
+        let TimeValue { seconds, fraction } = identities.modified([metadata.dev(), metadata.ino()]);
+        files.push(PackedFile {
+            path: bytes_of(path),
+            mode: metadata.mode(),
+            modified: [seconds, fraction],
+            content,
+        });
     }
     Ok(files)
 }
@@ -37,18 +46,21 @@ fn bytes_of(path: PathBuf) -> Bytes {
     path.into_os_string().into_vec().into()
 }
 
-pub fn unpack(root: &Path, files: &[PackedFile]) -> io::Result<()> {
+pub fn unpack(root: &Path, files: &[PackedFile], identities: &mut FileIdentities) -> io::Result<()> {
     for file in files {
         let place = root.join(OsStr::from_bytes(&file.path));
         match &file.content {
             PackedContent::Folder => fs::create_dir_all(&place)?,
             PackedContent::File(bytes) => fs::write(&place, bytes)?,
-            PackedContent::Link(target) => {
-                symlink(OsStr::from_bytes(target), &place)?;
-                continue;
-            }
+            PackedContent::Link(target) => symlink(OsStr::from_bytes(target), &place)?,
         }
-        fs::set_permissions(&place, Permissions::from_mode(file.mode))?;
+
+        let metadata = place.symlink_metadata()?;
+        if !metadata.is_symlink() {
+            fs::set_permissions(&place, Permissions::from_mode(file.mode))?;
+        }
+        let [seconds, fraction] = file.modified;
+        identities.set_times([metadata.dev(), metadata.ino()], TimeValue { seconds, fraction });
     }
     Ok(())
 }

@@ -3,15 +3,14 @@
 use libc::{BPF_ABS, BPF_JEQ, BPF_JMP, BPF_JSET, BPF_K, BPF_LD, BPF_RET, BPF_W, sock_filter};
 use syscalls::Sysno;
 
-/// The calls that reveal nothing of the real world, never block, and wake nobody. They run without a stop.
+/// The calls that reveal nothing of the real world, never block, wake nobody, and see no change that another thread makes. They run
+/// without a stop. A call with which a loop could poll has to stop, because only stops end a turn.
 #[rustfmt::skip]
-const UNWATCHED: [Sysno; 38] = {
+const UNWATCHED: [Sysno; 26] = {
     use Sysno::*;
     [
-        munmap, brk, madvise, mremap, membarrier,
-        rt_sigprocmask, rt_sigreturn, rt_sigpending, sigaltstack,
-        getpid, gettid, getppid, getuid, geteuid, getgid, getegid, getresuid, getresgid, getpgrp, uname, umask,
-        lseek, pread64, preadv, access, faccessat, faccessat2, readlink, readlinkat, getdents64, getcwd, dup, fadvise64,
+        munmap, brk, madvise, mremap, membarrier, rt_sigprocmask, rt_sigreturn, sigaltstack,
+        getpid, gettid, getuid, geteuid, getgid, getegid, getresuid, getresgid, getpgrp, uname, umask, dup, fadvise64,
         arch_prctl, set_robust_list, set_tid_address, prlimit64, getrlimit,
     ]
 };

@@ -91,7 +91,12 @@ impl Sandbox {
 
     /// Returns a path by which the tracer reaches the data folder.
     pub fn data_folder(&self) -> PathBuf {
-        (sys::path_of(&self.root) + DATA_FOLDER).into()
+        self.path_to(DATA_FOLDER.as_ref())
+    }
+
+    /// Returns the tracer's path to an absolute path of the machine that has no symbolic link before its last part.
+    pub fn path_to(&self, path: &Path) -> PathBuf {
+        Path::new(&sys::path_of(&self.root)).join(path.strip_prefix("/").unwrap_or(path))
     }
 
     pub fn disk_entry(&self, name: &str) -> PathBuf {

@@ -2,9 +2,11 @@
 //!
 //! The tracer has one thread, and several of these functions rely on that.
 
+pub mod abi;
 pub mod lent_clock;
 pub mod takeover;
 pub mod tracee;
+pub mod traps;
 
 use std::ffi::CStr;
 use std::net::Ipv4Addr;
@@ -13,6 +15,8 @@ use std::{io, ptr};
 
 use libc::{c_int, c_long};
 use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, sigaction};
+
+use abi::{SignalAction, SignalInformation};
 
 pub type Pid = i32;
 
@@ -43,6 +47,9 @@ pub fn exit(code: i32) -> ! {
 
 /// Returns the pid of the child in the parent, and `None` in the child.
 pub fn fork() -> io::Result<Option<Pid>> {
+    // The child has to reach `exec` without a signal.
+    traps::lift();
+
     // SAFETY: the tracer has one thread, so the child inherits no held lock.
     let pid = checked(unsafe { libc::fork() }.into())? as Pid;
     Ok((pid != 0).then_some(pid))
@@ -67,9 +74,14 @@ pub fn start_watchdog() -> io::Result<()> {
         unsafe { sigaction(signal, &SigAction::new(handler, SaFlags::empty(), SigSet::empty())) }?;
     }
     SigSet::empty().thread_set_mask()?;
+    set_watchdog(WATCHDOG_PERIOD_MICROS)
+}
 
-    let period = libc::timeval { tv_sec: 0, tv_usec: WATCHDOG_PERIOD_MICROS };
-    let timer = libc::itimerval { it_interval: period, it_value: period };
+/// Sets the real time until the next look of the watchdog.
+pub fn set_watchdog(micros: i64) -> io::Result<()> {
+    let [it_value, it_interval] =
+        [micros, WATCHDOG_PERIOD_MICROS].map(|tv_usec| libc::timeval { tv_sec: 0, tv_usec });
+    let timer = libc::itimerval { it_interval, it_value };
     // SAFETY: the pointers are valid or null.
     checked(unsafe { libc::syscall(libc::SYS_setitimer, libc::ITIMER_REAL, &raw const timer, ptr::null::<u8>()) })?;
     Ok(())
@@ -77,10 +89,10 @@ pub fn start_watchdog() -> io::Result<()> {
 
 /// Gives all signals their default action, because `exec` keeps the ignored ones.
 pub fn reset_signals() {
-    let default_action = [0_u64; 4];
+    let default_action = SignalAction::default();
     for signal in 1..=64 {
-        // SAFETY: the array has the size of the kernel's `sigaction`, and zero is `SIG_DFL`.
-        unsafe { libc::syscall(libc::SYS_rt_sigaction, signal, default_action.as_ptr(), ptr::null::<u8>(), 8) };
+        // SAFETY: the pointers are valid or null.
+        unsafe { libc::syscall(libc::SYS_rt_sigaction, signal, &raw const default_action, ptr::null::<u8>(), 8) };
     }
 }
 
@@ -89,14 +101,19 @@ pub fn send_signal(process: Pid, signal: c_int) -> io::Result<()> {
     checked(unsafe { libc::kill(process, signal) }.into()).map(drop)
 }
 
+pub fn send_signal_to_thread(process: Pid, thread: Pid, signal: c_int) -> io::Result<()> {
+    // SAFETY: it takes no pointer.
+    checked(unsafe { libc::syscall(libc::SYS_tgkill, process, thread, signal) }).map(drop)
+}
+
 /// Sends the signal of a POSIX timer to a process, or to one of its threads.
 pub fn send_timer_signal(process: Pid, thread: Option<Pid>, signal: c_int, timer: i32, value: u64) -> io::Result<()> {
-    let mut information = [0_i32; 32];
-    information[..8].copy_from_slice(&[signal, 0, libc::SI_TIMER, 0, timer, 0, value as i32, (value >> 32) as i32]);
-    let information = information.as_ptr();
+    let information =
+        SignalInformation { signal, code: libc::SI_TIMER, timer, value, ..SignalInformation::default() };
+    let information = &raw const information;
 
     let result = match thread {
-        // SAFETY: the array has the size of `siginfo_t`.
+        // SAFETY: the pointer is to a whole `siginfo_t`.
         Some(thread) => unsafe { libc::syscall(libc::SYS_rt_tgsigqueueinfo, process, thread, signal, information) },
         // SAFETY: as above.
         None => unsafe { libc::syscall(libc::SYS_rt_sigqueueinfo, process, signal, information) },
@@ -141,11 +158,6 @@ pub fn processor_time(process: Pid) -> u64 {
     // SAFETY: the pointer is valid. The call bypasses glibc, whose clocks `partita-std` may have replaced.
     unsafe { libc::syscall(libc::SYS_clock_gettime, !process << 3 | SCHEDULER_CLOCK, &raw mut time) };
     time.tv_sec as u64 * 1_000_000_000 + time.tv_nsec as u64
-}
-
-pub fn real_seconds() -> i64 {
-    // SAFETY: a null pointer is allowed.
-    unsafe { libc::syscall(libc::SYS_time, ptr::null::<u8>()) }
 }
 
 /// Makes a mount read-only with all mounts below it, and takes the meaning from its devices and setuid bits.

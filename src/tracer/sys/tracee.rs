@@ -3,12 +3,14 @@
 use std::io::{self, IoSlice, IoSliceMut};
 use std::mem::MaybeUninit;
 
+use bytemuck::Pod;
 use libc::c_int;
 pub use libc::user_regs_struct as Registers;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 
+use super::abi::{Buffer, SignalInformation};
 use super::{PAGE_BYTES, Pid, checked};
-use crate::failure::{Result, fail};
+use crate::failure::{Errno, Result, fail};
 
 /// The requests that `libc` lacks on some targets.
 const GET_SIGNAL_MASK: u64 = 0x420a;
@@ -71,6 +73,14 @@ impl Tracee {
         Ok(unsafe { registers.assume_init() })
     }
 
+    /// Returns the registers of the x87 and of SSE.
+    pub fn vector_registers(self) -> io::Result<Vec<u8>> {
+        let mut bytes = vec![0; size_of::<libc::user_fpregs_struct>()];
+        // SAFETY: the pointer has room for these registers.
+        unsafe { self.request(libc::PTRACE_GETFPREGS, 0, bytes.as_mut_ptr() as u64) }?;
+        Ok(bytes)
+    }
+
     pub fn set_registers(self, registers: &Registers) -> io::Result<()> {
         // SAFETY: the kernel only reads the registers.
         unsafe { self.request(libc::PTRACE_SETREGS, 0, std::ptr::from_ref(registers) as u64) }
@@ -91,10 +101,10 @@ impl Tracee {
 
     /// Returns the `si_code` of the signal at which the thread has stopped. It is positive if the kernel has raised the signal.
     pub fn signal_code(self) -> io::Result<c_int> {
-        let mut information = [0_i32; 32];
-        // SAFETY: the array has the size of `siginfo_t`.
-        unsafe { self.request(libc::PTRACE_GETSIGINFO, 0, information.as_mut_ptr() as u64) }?;
-        Ok(information[2])
+        let mut information = SignalInformation::default();
+        // SAFETY: the pointer has room for a `siginfo_t`.
+        unsafe { self.request(libc::PTRACE_GETSIGINFO, 0, &raw mut information as u64) }?;
+        Ok(information.code)
     }
 
     /// Sets the mask of blocked signals, and returns the old one.
@@ -114,11 +124,24 @@ impl Tracee {
     }
 
     pub fn read(self, address: u64, length: usize) -> Result<Vec<u8>> {
+        self.read_values(address, length)
+    }
+
+    /// Reads the first bytes of some buffers.
+    pub fn gather(self, buffers: &[Buffer], length: usize) -> Result<Vec<u8>> {
         let mut bytes = vec![0; length];
-        let remote = [RemoteIoVec { base: address as usize, len: length }];
-        match process_vm_readv(nix::unistd::Pid::from_raw(self.0), &mut [IoSliceMut::new(&mut bytes)], &remote) {
-            Ok(count) if count == length => Ok(bytes),
-            _ => fail(libc::EFAULT),
+        self.read_into(buffers, &mut bytes)?;
+        Ok(bytes)
+    }
+
+    fn read_into(self, buffers: &[Buffer], bytes: &mut [u8]) -> Result<()> {
+        let length = bytes.len();
+        let remote = Vec::from_iter(
+            buffers.iter().map(|it| RemoteIoVec { base: it.address as usize, len: it.length as usize }),
+        );
+        match process_vm_readv(nix::unistd::Pid::from_raw(self.0), &mut [IoSliceMut::new(bytes)], &remote) {
+            Ok(count) if count == length => Ok(()),
+            _ => fail(Errno::EFAULT),
         }
     }
 
@@ -126,30 +149,32 @@ impl Tracee {
         let remote = [RemoteIoVec { base: address as usize, len: bytes.len() }];
         match process_vm_writev(nix::unistd::Pid::from_raw(self.0), &[IoSlice::new(bytes)], &remote) {
             Ok(count) if count == bytes.len() => Ok(()),
-            _ => fail(libc::EFAULT),
+            _ => fail(Errno::EFAULT),
         }
     }
 
-    pub fn read_words<const COUNT: usize>(self, address: u64) -> Result<[u64; COUNT]> {
-        let bytes = self.read(address, COUNT * 8)?;
-        Ok(std::array::from_fn(|index| u64::from_le_bytes(bytes.as_chunks().0[index])))
+    pub fn read_value<T: Pod>(self, address: u64) -> Result<T> {
+        let mut value = T::zeroed();
+        self.read_into(&[Buffer { address, length: size_of::<T>() as u64 }], bytemuck::bytes_of_mut(&mut value))?;
+        Ok(value)
     }
 
-    /// Writes words, unless the address is null, which many calls allow.
-    pub fn write_words(self, address: u64, words: &[u64]) -> Result<()> {
-        if address == 0 {
-            return Ok(());
-        }
-        self.write(address, &words.iter().flat_map(|word| word.to_le_bytes()).collect::<Vec<_>>())
+    pub fn read_values<T: Pod>(self, address: u64, count: usize) -> Result<Vec<T>> {
+        let mut values = bytemuck::zeroed_vec(count);
+        self.read_into(
+            &[Buffer { address, length: size_of_val(&values[..]) as u64 }],
+            bytemuck::cast_slice_mut(&mut values),
+        )?;
+        Ok(values)
     }
 
-    pub fn read_int(self, address: u64) -> Result<i32> {
-        Ok(i32::from_le_bytes(self.read(address, 4)?.as_chunks().0[0]))
+    pub fn write_value<T: Pod>(self, address: u64, value: &T) -> Result<()> {
+        self.write(address, bytemuck::bytes_of(value))
     }
 
-    /// Writes an integer, unless the address is null.
-    pub fn write_int(self, address: u64, value: i32) -> Result<()> {
-        if address == 0 { Ok(()) } else { self.write(address, &value.to_le_bytes()) }
+    /// Writes a result that the caller may decline with a null pointer.
+    pub fn write_unless_null<T: Pod>(self, address: u64, value: &T) -> Result<()> {
+        if address == 0 { Ok(()) } else { self.write_value(address, value) }
     }
 
     /// Reads a path without its final zero.
@@ -164,14 +189,13 @@ impl Tracee {
             address += rest_of_page.len() as u64;
             path.extend(rest_of_page);
         }
-        fail(libc::ENAMETOOLONG)
+        fail(Errno::ENAMETOOLONG)
     }
 
-    /// Reads an array of `iovec` as addresses and lengths.
-    pub fn read_buffers(self, address: u64, count: u64) -> Result<Vec<[u64; 2]>> {
+    pub fn read_buffers(self, address: u64, count: u64) -> Result<Vec<Buffer>> {
         if count > libc::UIO_MAXIOV as u64 {
-            return fail(libc::EINVAL);
+            return fail(Errno::EINVAL);
         }
-        (0..count).map(|index| self.read_words(address + 16 * index)).collect()
+        self.read_values(address, count as usize)
     }
 }

@@ -59,6 +59,11 @@ pub enum SegmentContent {
         to_port: u16,
         payload: Payload,
     },
+    /// The message of ICMP that the datagram between these ports has met no socket.
+    ClosedPort {
+        from_port: u16,
+        to_port: u16,
+    },
 }
 
 /// The window that a server announces, if it has set the size of its buffer. The usual one is no part of the digest.
@@ -186,7 +191,13 @@ impl Segment {
             SegmentContent::Acknowledge(_) => "tcp_ack",
             SegmentContent::Probe(_) => "tcp_probe",
             SegmentContent::Datagram { .. } => "udp",
+            SegmentContent::ClosedPort { .. } => "icmp",
         }
+    }
+
+    /// Whether it belongs to no connection.
+    pub const fn is_datagram(&self) -> bool {
+        matches!(self.content, SegmentContent::Datagram { .. } | SegmentContent::ClosedPort { .. })
     }
 
     pub(super) fn payload_bytes(&self) -> usize {
@@ -205,6 +216,9 @@ impl Segment {
             SegmentContent::Hangup(_) => return format!("{}\tFIN on all connections", self.kind()),
             SegmentContent::Datagram { to_port, payload, .. } => {
                 return format!("{}\t{} to port {to_port}", self.kind(), payload.summary());
+            }
+            SegmentContent::ClosedPort { to_port, .. } => {
+                return format!("{}\tport {to_port} is closed", self.kind());
             }
             SegmentContent::Connect { to_port, .. } => &format!("SYN to port {to_port}"),
             SegmentContent::Accept(_) => "SYN-ACK",

@@ -19,7 +19,9 @@ use crate::service::NoBodies;
 use crate::telemetry::record::Tag;
 use crate::telemetry::sign::SeenSign;
 use crate::telemetry::tally::Touch;
-use crate::{ConnectionFault, CrashKeeps, CrashLoss, Directory, DropCause, End, NodeId, Simulation};
+use crate::{
+    ConnectionFault, CrashKeeps, CrashLoss, Directory, DiskFault, DropCause, End, FaultId, NodeId, Simulation,
+};
 
 /// The listeners and connections of one machine. The sockets of its process share them.
 pub trait TcpStack: Any + Debug + Send + Sync {
@@ -41,9 +43,19 @@ pub trait TcpStack: Any + Debug + Send + Sync {
     /// Returns the time until each connection that has timed out before has made its next retransmission.
     fn longest_backoff(&self, now: Time) -> Span;
 
+    /// Notes a step of the machine's wall clock. Returns whether the process has to be woken.
+    fn note_clock_step(&self) -> bool {
+        false
+    }
+
     /// Applies a crash to the real files of the machine, if it has any. They take the place of the node's modelled disk.
-    fn crash_files(&self, _: CrashKeeps, _draws: &mut dyn FnMut() -> u64, _now: Time) -> Option<CrashLoss> {
+    fn crash_files(&self, _: CrashKeeps, _seed: u64, _now: Time) -> Option<CrashLoss> {
         None
+    }
+
+    /// Takes the faults that now apply to those files. Returns whether the process has to be woken.
+    fn set_disk_faults(&self, _: &[(FaultId, DiskFault)]) -> bool {
+        false
     }
 }
 
@@ -74,6 +86,16 @@ impl Internals<'_> {
     /// Adds the segments of the stack to the output of this handler.
     pub fn transmit_segments(&mut self) {
         self.core.queue_segments(self.me);
+    }
+
+    /// Lets the triggers `reached` see a crash site of this machine.
+    pub fn reach_site(&mut self, site: &str) {
+        self.core.show(self.me, SeenSign::Reached(site));
+    }
+
+    /// Counts a call on real files that a fault has delayed or failed.
+    pub fn touch_disk_fault(&mut self, fault: FaultId) {
+        self.core.touch(fault, Touch::DiskOperations, 1);
     }
 
     /// Returns the `reconnect_after` of a replica, unless its calls are datagrams.
@@ -119,9 +141,7 @@ impl Core {
     pub(crate) fn datagram_in(&self, body: Body) -> Option<&Segment> {
         let Body::Segment(slot) = body else { return None };
         match self.posts.get(slot) {
-            CallPacket::Segment(segment) if matches!(segment.content, SegmentContent::Datagram { .. }) => {
-                Some(segment)
-            }
+            CallPacket::Segment(segment) if segment.is_datagram() => Some(segment),
             _ => None,
         }
     }
@@ -186,6 +206,19 @@ impl Simulation {
     /// Gives a machine a stack that already has connections, before the first event.
     pub fn install_tcp_stack(&mut self, node: NodeId, stack: Arc<dyn TcpStack>) {
         self.core.tcp.stacks.hosted.insert(node, HostedStack { stack, timer: None });
+    }
+
+    pub(crate) fn report_clock_step(&mut self, node: NodeId) {
+        if self.core.stack_of(node).is_some_and(|stack| stack.note_clock_step()) {
+            self.wake_sockets(node);
+        }
+    }
+
+    pub(crate) fn report_disk_faults(&mut self, node: NodeId) {
+        let faults = &self.core.parts[node.0 as usize].drive.faults;
+        if self.core.stack_of(node).is_some_and(|stack| stack.set_disk_faults(faults)) {
+            self.wake_sockets(node);
+        }
     }
 
     /// Lets a node that is up look at its sockets, as after a segment.

@@ -268,12 +268,6 @@ pub struct CallSummary {
 /// No span, link or name.
 const NONE: u32 = u32::MAX;
 
-/// Returns the place of a call in a table that begins with `first_call`. An earlier call gets a place that no table has.
-#[inline]
-fn place_of_call(call: CallId, first_call: u64) -> usize {
-    usize::try_from(call.0.wrapping_sub(first_call)).unwrap_or(usize::MAX)
-}
-
 impl RequestSpan {
     /// `None` for an operation and for background work.
     pub fn parent(&self) -> Option<usize> {

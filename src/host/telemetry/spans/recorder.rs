@@ -1,17 +1,19 @@
 //! The recording of spans while a run goes on.
 
+mod polls;
 mod stalls;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_kernel::{Span, Table, Time, stable_hash};
 
+use self::polls::Polls;
 use super::trees::CallStalls;
 use super::{
     Activity, CallLoss, CallSummary, NONE, RequestSpan, SpanId, SpanKind, SpanOutcome, SpanOwner, SpanTrees,
-    place_of_call,
 };
 use crate::calls::call_packet::CallPacket;
+use crate::calls::kept::place_of_call;
 use crate::calls::lineage::REPEAT;
 use crate::core::Core;
 use crate::event::{Body, Outgoing, Packet};
@@ -27,12 +29,13 @@ pub(crate) struct SpanRecorder {
     names: BTreeMap<String, u32>,
     /// The client's name, the number and the root of each operation.
     operations: Vec<(u32, u64, u32)>,
-    /// The number of the first call that is recorded. The tables of calls begin with it.
-    first_call: u64,
-    /// By the number of a call: its span, and that of its serving.
+    /// The recorded calls in their order, without the polls.
+    call_ids: Vec<CallId>,
+    /// For each of those: its span, and that of its serving.
     calls: Vec<[u32; 2]>,
-    /// By the number of a call: its request and result.
+    /// For each of those: its request and result.
     summaries: Vec<CallSummary>,
+    polls: Polls,
     /// The serving of each health probe, which is the root of a tree.
     probes: Table<CallId, u32>,
     /// The current event, and the span that it works for. Other events ignore it, so plain messages need not reset it.
@@ -98,18 +101,13 @@ const fn outcome_of(result: Result<&Reply, CallError>) -> SpanOutcome {
 }
 
 impl SpanRecorder {
-    /// Returns a recorder that begins in the middle of a run. It takes the work for earlier requests for background work.
-    pub(crate) fn from_call(first_call: u64) -> Self {
-        Self { first_call, ..Self::default() }
-    }
-
     pub(crate) fn len(&self) -> usize {
         self.spans.len() + self.stalls.len()
     }
 
     pub(crate) fn note_endpoint(&mut self, call: CallId, endpoint: Option<EndpointId>) {
-        if let Some(summary) = self.summaries.get_mut(place_of_call(call, self.first_call)) {
-            summary.endpoint = endpoint;
+        if let Some(place) = place_of_call(&self.call_ids, call) {
+            self.summaries[place].endpoint = endpoint;
         }
     }
 
@@ -129,6 +127,12 @@ impl SpanRecorder {
             name: NONE,
         });
         u32::try_from(self.spans.len() - 1).expect("the memory limit ends a run earlier")
+    }
+
+    fn open_call(&mut self, call: CallId, parent: u32, ends: (NodeId, NodeId), start: Time) -> u32 {
+        let span = self.open(SpanKind::Call, parent, ends, start);
+        self.spans[span as usize].link = u32::try_from(call.0).unwrap_or(NONE);
+        span
     }
 
     /// Adds a span that is complete, unless it has no parent.
@@ -183,7 +187,10 @@ impl SpanRecorder {
         if call.is_probe() {
             return [NONE, self.probes.get(call).copied().unwrap_or(NONE)];
         }
-        self.calls.get(place_of_call(call, self.first_call)).copied().unwrap_or([NONE; 2])
+        match place_of_call(&self.call_ids, call) {
+            Some(place) => self.calls[place],
+            None => self.polls.spans_of(call),
+        }
     }
 
     fn index(&self, id: SpanId) -> u32 {
@@ -309,11 +316,15 @@ impl SpanRecorder {
         Some(self.open(SpanKind::Delivery, sent, (node, node), now))
     }
 
-    pub(crate) fn finish(self, now: Time) -> SpanTrees {
+    pub(crate) fn finish(mut self, now: Time) -> SpanTrees {
+        self.record_polls(|_| true);
+        let spans_of_calls = self.calls.into_iter().map(|[call, _]| call).zip(self.summaries);
+        let mut calls: Vec<_> = self.call_ids.into_iter().zip(spans_of_calls).chain(self.polls.recorded()).collect();
+        calls.sort_by_key(|&(id, _)| id);
+
         let mut names = vec![String::new(); self.names.len()];
         self.names.into_iter().for_each(|(name, index)| names[index as usize] = name);
-        let calls = self.calls.into_iter().map(|[call, _]| call).zip(self.summaries).collect();
-        let mut trees = SpanTrees::new(self.spans, names, self.operations, self.first_call, calls, now);
+        let mut trees = SpanTrees::new(self.spans, names, self.operations, calls, now);
         trees.stalls = self.stalls;
         trees
     }
@@ -326,8 +337,9 @@ impl Core {
         let (now, event, service) = (self.now(), self.moment.record, self.nodes[ends.0.0 as usize].service);
         let Some(spans) = &mut self.spans else { return };
         let parent = match request {
-            // A poll is for the next message, not for the last one, and no work waits for a heartbeat.
-            Request::Take | Request::Extend { .. } | Request::Return { .. } | Request::Group { .. } => NONE,
+            Request::Take => return spans.polls.begin(call, ends, now),
+            // No work waits for a heartbeat, and a fetch is not for the last message.
+            Request::Extend { .. } | Request::Return { .. } | Request::Group { .. } => NONE,
             _ => spans
                 .begin_move(service, ends.0, (request, terms), now)
                 .unwrap_or_else(|| spans.index(spans.current(event))),
@@ -337,12 +349,10 @@ impl Core {
         {
             spans.close(parent, SpanOutcome::Done, now);
         }
-        let span = spans.open(SpanKind::Call, parent, ends, now);
-        spans.spans[span as usize].link = u32::try_from(call.0).unwrap_or(NONE);
+        let span = spans.open_call(call, parent, ends, now);
         spans.spans[span as usize].is_incidental = spans.incidental_event == Some(event);
-        spans.calls.resize(place_of_call(call, spans.first_call), [NONE; 2]);
+        spans.call_ids.push(call);
         spans.calls.push([span, NONE]);
-        spans.summaries.resize(place_of_call(call, spans.first_call), CallSummary::default());
         spans.summaries.push(summary(request, terms));
     }
 
@@ -350,8 +360,15 @@ impl Core {
     pub(crate) fn span_arrival(&mut self, call: CallId, Packet { from, to, .. }: Packet) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
+        if spans.polls.note_arrival(call, now) {
+            return;
+        }
+
         let serve = spans.open(SpanKind::Serve, spans.of_call(call)[0], (to, from), now);
-        spans.calls.get_mut(place_of_call(call, spans.first_call)).into_iter().for_each(|[_, known]| *known = serve);
+        match place_of_call(&spans.call_ids, call) {
+            Some(place) => spans.calls[place][1] = serve,
+            None => spans.polls.note_serving(call, serve),
+        }
     }
 
     /// Records the start of a health probe.
@@ -406,6 +423,11 @@ impl Core {
     pub(crate) fn span_reply(&mut self, call: CallId, node: NodeId, reply: &Reply) {
         let (now, service) = (self.now(), self.nodes[node.0 as usize].service);
         let Some(spans) = &mut self.spans else { return };
+        if matches!(reply, Reply::No(_)) && spans.polls.note_empty_reply(call, now) {
+            return;
+        }
+
+        spans.record_poll(call);
         let name = if let Reply::Unknown(reason) = reply { spans.name(reason) } else { NONE };
         spans
             .close(spans.of_call(call)[1], outcome_of(Ok(reply)), now)
@@ -463,6 +485,8 @@ impl Core {
     pub(crate) fn span_drop(&mut self, packet: Packet, cause: DropCause, fault: Option<FaultId>) {
         let (Some(spans), Body::Call(slot)) = (&mut self.spans, packet.body) else { return };
         let Some(call) = self.posts.get(slot).call() else { return };
+        spans.record_poll(call);
+
         let receiver = &self.nodes[packet.to.0 as usize];
         let loss = match cause {
             DropCause::Loss(_) => CallLoss::Lost,
@@ -490,6 +514,7 @@ impl Core {
     /// Gives the drop that was just recorded a reason that its [`DropCause`] cannot express.
     pub(crate) fn span_loss(&mut self, call: CallId, loss: CallLoss) {
         let Some(spans) = &mut self.spans else { return };
+        spans.record_poll(call);
         if let Some(call) = spans.get(spans.of_call(call)[0]).filter(|call| call.outcome == SpanOutcome::Open) {
             call.loss = Some(loss);
         }
@@ -500,6 +525,9 @@ impl Core {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
         let name = self.fault_names.get(&fault).map_or(NONE, |name| spans.name(name));
+        if let SpanOwner::Served(call) = request.owner {
+            spans.record_poll(call);
+        }
         if let Some(failure) = spans.add(SpanKind::Failure, spans.index(request), node, (now, now)) {
             (failure.outcome, failure.name) = (SpanOutcome::InjectedError, name);
         }
@@ -509,12 +537,15 @@ impl Core {
     pub(crate) fn span_call_end(&mut self, call: CallId, result: &Result<Reply, CallError>) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
-        let outcome = outcome_of(result.as_ref().map_err(|&error| error));
-        if let (Ok(Reply::No(_)), Some(summary)) =
-            (result, spans.summaries.get_mut(place_of_call(call, spans.first_call)))
-        {
-            summary.is_denied = true;
+        if let Ok(Reply::No(_)) = result {
+            spans.polls.forget(call);
+            if let Some(place) = place_of_call(&spans.call_ids, call) {
+                spans.summaries[place].is_denied = true;
+            }
         }
+
+        spans.record_poll(call);
+        let outcome = outcome_of(result.as_ref().map_err(|&error| error));
         let Some(parent) = spans.close(spans.of_call(call)[0], outcome, now).map(|call| call.parent) else { return };
         let is_move = |span: &mut RequestSpan| span.kind == SpanKind::Delivery && span.node == span.peer;
         if outcome == SpanOutcome::Done && spans.get(parent).is_some_and(is_move) {
@@ -590,6 +621,8 @@ impl Core {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
         let name = self.fault_names.get(&fault).map_or(NONE, |name| spans.name(name));
+        spans.record_polls(|ends| ends.contains(&node));
+
         let (known, unfinished) = &mut spans.at_last_crash;
         unfinished.extend(std::mem::replace(known, spans.spans.len())..spans.spans.len());
         unfinished.retain(|&index| {

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use partita_kernel::Time;
 
-use super::{CallStall, CallSummary, NONE, RequestSpan, SpanKind, SpanOutcome, place_of_call};
+use super::{CallStall, CallSummary, NONE, RequestSpan, SpanKind, SpanOutcome};
 use crate::CallId;
+use crate::calls::kept::place_of_call;
 
 /// All spans of a run, by index. A span comes after its parent, and no span ends after the run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -14,8 +15,8 @@ pub struct SpanTrees {
     names: Vec<String>,
     /// The client's name, the number and the root of each operation, sorted.
     operations: Vec<(u32, u64, u32)>,
-    first_call: u64,
-    /// For each call from `first_call` on: its span and its summary.
+    call_ids: Vec<CallId>,
+    /// For each of those: its span and its summary.
     calls: Vec<(u32, CallSummary)>,
     /// For each span, where its children begin in `children`.
     first_child: Vec<u32>,
@@ -31,8 +32,7 @@ impl SpanTrees {
         spans: Vec<RequestSpan>,
         names: Vec<String>,
         mut operations: Vec<(u32, u64, u32)>,
-        first_call: u64,
-        calls: Vec<(u32, CallSummary)>,
+        calls: Vec<(CallId, (u32, CallSummary))>,
         end: Time,
     ) -> Self {
         operations.sort_unstable();
@@ -44,8 +44,9 @@ impl SpanTrees {
             children[next[parent] as usize] = child;
             next[parent] += 1;
         }
+        let (call_ids, calls) = calls.into_iter().unzip();
         let mut trees =
-            Self { spans, names, operations, first_call, calls, first_child, children, stalls: CallStalls::new() };
+            Self { spans, names, operations, call_ids, calls, first_child, children, stalls: CallStalls::new() };
         (0..trees.spans.len()).for_each(|index| trees.complete(index, end));
         trees
     }
@@ -98,17 +99,15 @@ impl SpanTrees {
 
     /// The span of the call with this number.
     pub fn call(&self, number: u64) -> Option<usize> {
-        let &(span, _) = self.calls.get(place_of_call(CallId(number), self.first_call))?;
-        (span != NONE).then_some(span as usize)
+        place_of_call(&self.call_ids, CallId(number)).map(|place| self.calls[place].0 as usize)
     }
 
     /// The summary of a call, or of the call that a span serves. It is empty for other spans.
     pub fn summary(&self, index: usize) -> CallSummary {
         let span = &self.spans[index];
         let call = if span.kind == SpanKind::Serve { span.parent().map(|it| &self.spans[it]) } else { Some(span) };
-        let known =
-            call.and_then(RequestSpan::call).and_then(|call| self.calls.get(place_of_call(call, self.first_call)));
-        known.map(|&(_, summary)| summary).unwrap_or_default()
+        let place = call.and_then(RequestSpan::call).and_then(|call| place_of_call(&self.call_ids, call));
+        place.map(|place| self.calls[place].1).unwrap_or_default()
     }
 
     /// The span of a call.

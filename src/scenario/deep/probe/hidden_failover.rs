@@ -42,8 +42,7 @@ pub(super) fn observe(probe: &Probe<'_>, profile: &mut SystemProfile) -> Result<
 
     for service in draft::targets(probe.base, probe.search) {
         let is_built_in = probe.base.kind_of(&service.name).is_some_and(|it| probe.search.registry.is_built_in(it));
-        let is_stateless = probe.base.has_processes() && service.what.passes_on_to().is_some();
-        if is_built_in || is_stateless || profile.services_with_leader.contains(&service.name) {
+        if is_built_in || profile.services_with_leader.contains(&service.name) {
             continue;
         }
         let Some(failover) = measure(probe, profile, service)? else { continue };

@@ -1,30 +1,49 @@
-//! The expectation `script`, which only a registry with processes knows.
+//! The expectations `script` and `exits`, which only a registry with processes knows.
 
 use crate::model::descriptor::{Descriptor, JudgedBy, NeededEvidence, PerEndpoint, RestsOn, Scope, WorkEffect};
 use crate::model::registry::Registry;
-use crate::reader::input::{self, text};
+use crate::reader::input::{self, count, object, text};
 
 const SCRIPT: &str = "script";
+const EXITS: &str = "exits";
+
+fn of_processes(name: &str, judged_by: JudgedBy) -> Descriptor {
+    Descriptor {
+        name: name.to_owned(),
+        scope: Scope::Service,
+        has_phases: false,
+        per_endpoint: PerEndpoint::Never,
+        is_per_replica: false,
+        depends_on_load: false,
+        rests_on: RestsOn::State,
+        work_effect: WorkEffect::None,
+        traits: Default::default(),
+        needs: NeededEvidence::default(),
+        judged_by,
+    }
+}
 
 #[doc(hidden)]
 impl Registry {
-    /// Adds the expectation that runs a check from the folder of a program.
+    /// Adds the expectations about real processes.
     #[must_use]
     pub fn with_scripts(self) -> Self {
-        let settings = text().spanned().map(|name| Descriptor {
-            name: SCRIPT.to_owned(),
-            scope: Scope::Service,
-            has_phases: false,
-            per_endpoint: PerEndpoint::Never,
-            is_per_replica: false,
-            depends_on_load: false,
-            rests_on: RestsOn::State,
+        let script = text().spanned().map(|name| Descriptor {
             work_effect: WorkEffect::Unbounded,
-            traits: Default::default(),
-            needs: NeededEvidence::default(),
-            judged_by: JudgedBy::Script(name),
+            ..of_processes(SCRIPT, JudgedBy::Script(name))
         });
-        let doc = "The name of a check of the program in `of`. It runs on each live replica at the end, and prints violations.";
-        self.with_described(input::kind(SCRIPT, doc, settings))
+        let script_doc = "The name of a check of the program in `of`. It runs on each live replica at the end, and prints violations.";
+
+        let limit = object(|fields| {
+            fields.required("at_most", "The largest number of exits.", count(0..=1_000_000_u64).spanned())
+        });
+        let exits = limit.map(|at_most| Descriptor {
+            depends_on_load: at_most.value > 0,
+            ..of_processes(EXITS, JudgedBy::Exits(at_most))
+        });
+        let exits_doc = "A limit on the exits of the real processes in `of`, with any code. A crash is no exit.";
+
+        self.with_described(input::kind(SCRIPT, script_doc, script))
+            .with_described(input::kind(EXITS, exits_doc, exits))
     }
 }

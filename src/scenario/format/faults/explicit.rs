@@ -1,9 +1,14 @@
-//! The targets of a fault that has started, for the resolved scenario.
+//! The fields of a fault that are known only after its run, for the resolved scenario.
 
 use serde_json::{Value, json};
 
-use partita_fault::{Effect, Group, LinkEffect, LinkSelector, PartitionShape, Selector, Stage, Stages, Swizzle};
-use partita_host::NodeId;
+use partita_fault::{
+    Effect, Fault, Group, LinkEffect, LinkSelector, NodeEffect, PartitionShape, Selector, Stage, Stages, Swizzle,
+};
+use partita_host::{DiskAccess, DiskFault, LinkFault, NodeId};
+use partita_kernel::{Span, SplitMix64};
+
+use super::nodes::KEEPS;
 
 /// Returns the fields that name a started fault's actual targets. They replace the file's fields; `None` removes a field.
 pub(crate) fn explicit(effect: &Effect, name: &dyn Fn(NodeId) -> String) -> Vec<(&'static str, Option<Value>)> {
@@ -54,4 +59,48 @@ pub(crate) fn explicit(effect: &Effect, name: &dyn Fn(NodeId) -> String) -> Vec<
     };
     fields.retain(|(_, value)| *value != Some(Value::Null));
     fields
+}
+
+/// Returns the entry of a fault that a tour has added, without its targets; `None` for an effect that no tour has.
+pub(crate) fn entry_of_tour(fault: &Fault) -> Option<Value> {
+    let number = |ppb: u64| ppb as f64 / 1e9;
+    let mut settings = match &fault.what {
+        Effect::Partition { .. } => json!({}),
+        Effect::Nodes { what, .. } => match *what {
+            NodeEffect::Pause | NodeEffect::Disk(DiskFault::Full | DiskFault::Stall) => json!({}),
+            NodeEffect::Crash(how) => {
+                let (keeps, _) = KEEPS.into_iter().find(|&(_, keeps)| keeps == how.keeps)?;
+                json!({ "silent": how.silent, "disk_keeps": keeps })
+            }
+            NodeEffect::ClockOffset { nanos } => {
+                let sign = if nanos < 0 { "-" } else { "" };
+                json!({ "by": format!("{sign}{}", Span::from_nanos(nanos.unsigned_abs())) })
+            }
+            NodeEffect::Disk(DiskFault::Slow { factor_ppb }) => json!({ "factor": number(factor_ppb) }),
+            NodeEffect::Disk(DiskFault::FailedSync { ppb, drops }) => json!({ "share": number(ppb), "drops": drops }),
+            NodeEffect::Disk(DiskFault::Errors { of, ppb }) => {
+                let of = match of {
+                    DiskAccess::Reads => "reads",
+                    DiskAccess::Writes => "writes",
+                    DiskAccess::Both => "both",
+                };
+                json!({ "of": of, "share": number(ppb) })
+            }
+            _ => return None,
+        },
+        Effect::Links(LinkEffect::Disturb { what: LinkFault::Connections { ppb, .. }, .. }) => {
+            json!({ "how": "reset", "share": number(*ppb) })
+        }
+        Effect::Links(LinkEffect::Disturb { what: LinkFault::Latency { add, .. }, .. }) => {
+            // The delay is a constant.
+            json!({ "add": add.sample(&mut SplitMix64::new(0)).to_string() })
+        }
+        Effect::Links(_) | Effect::Staged { .. } => return None,
+    };
+
+    settings["at"] = json!(fault.start.instant()?.to_string());
+    if let Some(lasts) = fault.lasts {
+        settings["for"] = json!(lasts.to_string());
+    }
+    Some(json!({ "id": fault.id, "nemesis": fault.nemesis, "may_miss": true, fault.what.kind(): settings }))
 }

@@ -211,7 +211,7 @@ pub(super) fn death(fault: &mut FaultFields<'_, '_>) -> Option<CrashSettings> {
     Some(CrashSettings { silent: silent?, keeps: keeps? })
 }
 
-const KEEPS: [(&str, CrashKeeps); 6] = [
+pub(super) const KEEPS: [(&str, CrashKeeps); 6] = [
     ("some", CrashKeeps::Independent),
     ("prefix", CrashKeeps::Prefix { torn: false }),
     ("torn_prefix", CrashKeeps::Prefix { torn: true }),

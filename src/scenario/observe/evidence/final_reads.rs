@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_call::Reason;
 use partita_check::{LiveReplicas, Replica, lost_writes_at};
-use partita_host::{Key, ReadPreference, Request, Value};
+use partita_host::{Key, NodeId, ReadPreference, Request, Value};
 use partita_load::{Operation, Outcome};
 
 use crate::model::indices::{ServiceIndex, StoreIndex};
@@ -16,7 +16,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::survey::{LastReads, Presence, ReadObject, StoreEvidence, Survey};
 use crate::run::ending::Moment;
 use crate::run::repeated_reads::ObjectsToRead;
-use crate::run::system_state::SystemState;
+use crate::run::system_state::{ProcessState, SystemState};
 
 /// The values that reads have returned for each object.
 type Answers<'v> = BTreeMap<Key, Vec<&'v Value>>;
@@ -31,7 +31,7 @@ impl ServiceEvidence<'_> {
 
         let first_final_read = self.run.history().operations.len() - self.run.final_reads;
         let history = self.history_at(store);
-        let mut answers = self.objects_without_answers(store);
+        let mut answers: BTreeMap<Key, Vec<(Option<NodeId>, &Value)>> = BTreeMap::new();
         let mut objects = BTreeMap::new();
         for (index, read) in history.operations.iter().enumerate() {
             let Some(place) = self.place_in_run(index).filter(|&place| place >= first_final_read) else { continue };
@@ -39,17 +39,56 @@ impl ServiceEvidence<'_> {
             let is_refused = matches!(&read.outcome, Outcome::Fail(why) if Reason::parse(why) == Reason::Unsupported);
             if let (Some(key), Some(through), false) = (read.request.key(), through, is_refused) {
                 objects.insert(key, ReadObject { through, is_repeated: false });
-                answers.entry(key).or_default().extend(value_of(read));
+                answers
+                    .entry(key)
+                    .or_default()
+                    .extend(value_of(read).map(|value| (self.run.recording.replica_of(place), value)));
             }
         }
 
         for (&key, object) in &mut objects {
             if let Some(values) = state.repeated_answers.get(&(object.through, key)) {
-                answers.insert(key, values.iter().collect());
+                answers.insert(key, values.iter().map(|(replica, value)| (*replica, value)).collect());
                 object.is_repeated = true;
             }
         }
-        Some(LastReads { answers: as_replicas(&answers), objects })
+
+        let mut values = self.objects_without_answers(store);
+        values.extend(answers.iter().map(|(&key, answers)| (key, answers.iter().map(|&(_, value)| value).collect())));
+        answers.retain(|key, _| objects[key].through.0 == self.scope.holder);
+        let (of_replicas, incomplete) = self.answers_of_replicas(&answers, state);
+        Some(LastReads { answers: as_replicas(&values), objects, of_replicas, incomplete })
+    }
+
+    /// Sorts answers by the replicas of the store that gave them. Also returns the objects that lack an answer of one.
+    fn answers_of_replicas(
+        &self,
+        answers: &BTreeMap<Key, Vec<(Option<NodeId>, &Value)>>,
+        state: &SystemState,
+    ) -> (LiveReplicas, Vec<Key>) {
+        let expected = state.replicas(ServiceIndex(self.scope.holder)).iter();
+        let expected = expected.filter(|it| !matches!(it.process, ProcessState::Parked | ProcessState::Lost));
+        let nodes: Vec<_> = expected.map(|it| it.node).filter(|node| !self.run.frozen.contains(node)).collect();
+
+        let name = |node| self.run.simulation.name(node).to_owned();
+        let mut replicas: Vec<_> =
+            nodes.iter().map(|&node| Replica { node: name(node), ..Replica::default() }).collect();
+        let mut assigned = Vec::new();
+        for (&key, answers) in answers {
+            let mut answering = Vec::new();
+            for (index, &node) in nodes.iter().enumerate() {
+                if let Some(&(_, value)) = answers.iter().rfind(|(replica, _)| *replica == Some(node)) {
+                    replicas[index].entries.push((key, 0, value.clone()));
+                    answering.push(index);
+                }
+            }
+            assigned.push((key, answering));
+        }
+
+        let group = nodes.len().min(self.scenario.services[self.scope.holder].group_size() as usize);
+        let incomplete =
+            assigned.iter().filter(|(_, answering)| answering.len() < group).map(|&(key, _)| key).collect();
+        (LiveReplicas::new(replicas, assigned), incomplete)
     }
 
     fn is_answering(&self, store: &StoreEvidence) -> bool {
@@ -86,9 +125,9 @@ impl ServiceEvidence<'_> {
 
         let mut answers = self.objects_without_answers(store);
         for read in self.history_at(store).operations.iter().rev() {
-            if let (Request::Read { key }, Some(value @ Value::List(list))) = (&read.request, value_of(read))
+            if let (Request::Read { key }, Some(value)) = (&read.request, value_of(read))
                 && answers[key].is_empty()
-                && BTreeSet::from_iter(list).len() < list.len()
+                && has_repeated_element(value)
             {
                 answers.insert(*key, vec![value]);
             }
@@ -177,6 +216,10 @@ impl ServiceEvidence<'_> {
         let mut deliveries = self.deliveries().of(self.write_id(write)).iter();
         deliveries.any(|delivery| delivery.to == store.0 && delivery.call.answered.is_some_and(|at| at < start))
     }
+}
+
+pub(crate) fn has_repeated_element(value: &Value) -> bool {
+    matches!(value, Value::List(list) if BTreeSet::from_iter(list).len() < list.len())
 }
 
 fn value_of(read: &Operation) -> Option<&Value> {

@@ -13,7 +13,9 @@ impl Core {
     pub(crate) fn span_stall(&mut self, packet: Packet, blamed: WireLoss, end: Option<Time>) {
         let now = self.now();
         let (Some(spans), Body::Call(slot)) = (&mut self.spans, packet.body) else { return };
-        let Some([index, _]) = self.posts.get(slot).call().map(|call| spans.of_call(call)) else { return };
+        let Some(id) = self.posts.get(slot).call() else { return };
+        spans.record_poll(id);
+        let [index, _] = spans.of_call(id);
         let Some(call) = spans.get(index).copied() else { return };
 
         let name = blamed.fault.and_then(|fault| self.fault_names.get(&fault)).map_or(NONE, |name| spans.name(name));
@@ -32,6 +34,7 @@ impl Core {
     pub(crate) fn span_reset(&mut self, call: CallId, loss: CallLoss, fault: Option<FaultId>) {
         let Some(spans) = &mut self.spans else { return };
         let name = fault.and_then(|fault| self.fault_names.get(&fault)).map_or(NONE, |name| spans.name(name));
+        spans.record_poll(call);
         if let Some(span) = spans.get(spans.of_call(call)[0]) {
             span.loss = Some(loss);
             span.name = name;
