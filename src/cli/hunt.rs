@@ -459,6 +459,9 @@ impl HuntOutcome<'_> {
             }
             _ if hunt.runs == 0 => return format!("INCONCLUSIVE  No run had ended after {seconds}.\n"),
             Verdict::Holds => self.report.pass_line(seconds) + "\n\n",
+            _ if hunt.has_unexplained_failure => {
+                format!("INCONCLUSIVE  A test has failed within {seeds}, but perhaps by its own fault.\n\n")
+            }
             _ if doubt.is_some() => {
                 format!("INCONCLUSIVE  No failure in {seeds}, but none of them judged the file's expectations.\n\n")
             }
@@ -515,6 +518,7 @@ impl HuntOutcome<'_> {
             "spared": scenario.spared_faults(),
             "exposure": hunt.exposure,
             "never_reached": self.report.unreached_paths(),
+            "unmet_assertions": hunt.unmet_assertions(),
             "crash_sites": Value::from_iter(hunt.sites.iter().map(|(site, faults)| {
                 json!({ "service": site.service, "site": site.name, "faults": faults })
             })),

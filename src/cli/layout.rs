@@ -26,6 +26,8 @@ pub(super) const TRACE: &str = "trace.bin";
 pub(super) const OBJECTS: &str = "objects";
 /// The folder with the logs of real processes: `SERVICE-NUMBER.log`.
 pub(super) const LOGS: &str = "logs";
+/// The folder with their data folders after a refuted run: `SERVICE-NUMBER.tar`.
+pub(super) const DATA: &str = "data";
 
 /// The journal of a finished sweep.
 pub(super) const ROWS: &str = "rows.jsonl";
@@ -102,7 +104,9 @@ impl Layout {
             Self::Run { services, has_logs } => {
                 let service = within(OBJECTS)
                     .and_then(|file| file.strip_suffix(".jsonl").or(file.strip_suffix(".edn"))?.split_once('@'));
-                let log = within(LOGS).and_then(|file| file.strip_suffix(".log")?.rsplit_once('-'));
+                let node =
+                    [(LOGS, ".log"), (DATA, ".tar")].into_iter().find_map(|(it, end)| within(it)?.strip_suffix(end));
+                let log = node.and_then(|node| node.rsplit_once('-'));
                 let service = service.or(log.filter(|(_, replica)| *has_logs && replica.parse::<u32>().is_ok()));
                 [MANIFEST, RESOLVED, HISTORY, HISTORY_EDN, RESULTS, TRACE, TIMING].contains(&name)
                     || service.is_some_and(|(service, _)| services.iter().any(|known| known == service))
@@ -130,7 +134,7 @@ impl Layout {
     /// Returns the subfolders that have some of the files.
     pub(super) const fn subfolders(&self) -> &'static [&'static str] {
         match self {
-            Self::Run { has_logs: true, .. } => &[OBJECTS, LOGS],
+            Self::Run { has_logs: true, .. } => &[OBJECTS, LOGS, DATA],
             Self::Run { .. } => &[OBJECTS],
             Self::Sweep { points: 2.., .. } => &[GRID],
             _ => &[],

@@ -57,6 +57,7 @@ mod shard;
 mod shards;
 mod shrink;
 mod slurm;
+mod starters;
 mod suite;
 mod sweep;
 mod sweep_folder;

@@ -21,7 +21,7 @@ use partita_scenario::{Needs, Registry, Run, SIMULATION_REVISION, Scenario, scri
 use super::destinations::{self, Destination};
 use super::ending::{INTERRUPTED, interrupted, wait_at_next_interrupt};
 use super::files::{self, Chosen};
-use super::layout::{HISTORY, HISTORY_EDN, LOGS, Layout, MANIFEST, OBJECTS, RESOLVED, RESULTS, TIMING, TRACE};
+use super::layout::{DATA, HISTORY, HISTORY_EDN, LOGS, Layout, MANIFEST, OBJECTS, RESOLVED, RESULTS, TIMING, TRACE};
 use super::nondeterminism::{self, DivergentRuns};
 use super::output::{CommandError, CommandResult, Output, OutputFormat};
 use super::paired::Compared;
@@ -117,6 +117,7 @@ pub(super) fn run(registry: &Registry, arguments: &RunArguments, output: &mut Ou
     // A refuted run would have to be repeated for the trace in its folder, which takes seconds with real processes.
     let mut needs = arguments.needs();
     needs.export |= scenario.has_processes() && arguments.out.is_some();
+    needs.data_folders = arguments.out.is_some();
     let (mut run, elapsed) = memory::run_within_limit(&scenario, seed, needs, output)?;
     let is_interrupted = || interrupted().load(Ordering::Relaxed);
     if !arguments.check_determinism && !is_interrupted() {
@@ -365,6 +366,9 @@ fn stage_results(
     }
     for (node, log) in &run.processes.logs {
         staging.write(&format!("{LOGS}/{node}.log"), log)?;
+    }
+    for (node, archive) in &run.processes.data_folders {
+        staging.write(&format!("{DATA}/{node}.tar"), archive)?;
     }
     let mut manifest = json!({
         "version": 1,

@@ -28,6 +28,9 @@ pub(super) struct TraceArguments {
     /// The tree of this operation (`shoppers-17`), or of the one with this call (`api-0-502`), and only its events.
     #[arg(long = "operation", value_name = "ID")]
     operations: Vec<String>,
+    /// Only events with this text. The segments of real programs are searched whole, and not only as far as they are quoted.
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+    contains: Option<String>,
     /// Only events from this time on, such as 1.5s.
     #[arg(long, value_name = "TIME", value_parser = instant)]
     from: Option<Time>,
@@ -35,7 +38,7 @@ pub(super) struct TraceArguments {
     #[arg(long, value_name = "TIME", value_parser = instant)]
     until: Option<Time>,
     /// Prints the causes of the event with this number, earliest first.
-    #[arg(long, value_name = "EVENT", conflicts_with_all = ["form", "nodes", "kinds", "operations", "from", "until"])]
+    #[arg(long, value_name = "EVENT", conflicts_with_all = ["form", "nodes", "kinds", "operations", "contains", "from", "until"])]
     why: Option<usize>,
     /// The number of causes that --why prints; 0 for all.
     #[arg(long, value_name = "N", default_value_t = 20, requires = "why")]
@@ -63,7 +66,8 @@ pub(super) fn form_names() -> String {
 pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> CommandResult {
     let file = read(&arguments.trace)?;
     if let Some(words) = file.truncation() {
-        output.hint(&format!("note: the trace is {words}"));
+        let limit = if arguments.contains.is_some() { "; it has only the quoted parts of segments" } else { "" };
+        output.hint(&format!("note: the trace is {words}{limit}"));
     }
 
     let selection = Selection {
@@ -72,6 +76,7 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Comm
         from: arguments.from.unwrap_or(Time::ZERO),
         until: arguments.until,
         operations: arguments.operations.iter().map(|name| request_id(name)).collect(),
+        text: arguments.contains.clone(),
     };
     if let Some(mistake) = selection.mistake(&file) {
         return Err(CommandError::usage(format!("error: {mistake}")));
@@ -86,8 +91,8 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Comm
         (None, None) => file.outlines(&selection.operations) + &selection.lines(&file),
         (None, Some(TraceForm::Jsonl)) => selection.jsonl(&file),
         (None, Some(form)) => {
-            let Selection { nodes, kinds, operations, from, until } = &selection;
-            if [nodes, kinds, operations].into_iter().any(|names| !names.is_empty()) {
+            let Selection { nodes, kinds, operations, text, from, until } = &selection;
+            if text.is_some() || [nodes, kinds, operations].into_iter().any(|names| !names.is_empty()) {
                 let name = form.name();
                 let says = format!("error: --as {name}: only --from and --until apply; --as jsonl takes all filters");
                 return Err(CommandError::usage(says));

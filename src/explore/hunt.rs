@@ -33,6 +33,10 @@ pub struct Hunt {
     pub inconclusive_seed: Option<u64>,
     /// Whether a run has met code that cannot be simulated, which ends the hunt.
     pub is_unsupported: bool,
+    /// Whether a test of real processes has failed, although perhaps by its own fault. The hunt goes on, but cannot pass.
+    pub has_unexplained_failure: bool,
+    /// The messages of the assertions that some run has to make true, each with whether one has.
+    pub assertion_goals: BTreeMap<String, bool>,
     /// Whether the hunt ran no seed, because none could fail.
     pub has_nothing_to_check: bool,
     /// The number of runs that hold although a check left out something that could have changed its verdict.
@@ -131,7 +135,8 @@ impl Hunt {
 
     /// Whether the hunt has neither found a failure nor tested its expectations in at least half of its runs.
     pub const fn is_inconclusive(&self) -> bool {
-        self.found.is_none() && (self.runs == 0 || self.inconclusive * 2 > self.runs || self.is_unsupported)
+        let is_in_doubt = self.is_unsupported || self.has_unexplained_failure;
+        self.found.is_none() && (self.runs == 0 || self.inconclusive * 2 > self.runs || is_in_doubt)
     }
 
     /// Whether further seeds are pointless: the code cannot be simulated, or many runs had no check or no fault.
@@ -140,6 +145,11 @@ impl Hunt {
             || self.runs >= VACUOUS_RUNS
                 && self.inconclusive == self.runs
                 && (self.checks.is_empty() || self.exposure.faults == 0)
+    }
+
+    /// Returns the messages of the assertions that no run has reached, or made true.
+    pub fn unmet_assertions(&self) -> Vec<&str> {
+        self.assertion_goals.iter().filter(|&(_, &is_met)| !is_met).map(|(message, _)| message.as_str()).collect()
     }
 
     pub const fn is_decided(&self) -> bool {
@@ -158,6 +168,7 @@ impl Hunt {
             *sites.entry(hit.site.clone()).or_default() += 1;
         }
 
+        let goals = run.assertions.iter().filter(|(_, assertion)| assertion.is_goal);
         Self {
             runs: 1,
             fingerprint: failure.is_some().then(|| Box::new(Fingerprint::of_figures(run))),
@@ -167,6 +178,8 @@ impl Hunt {
             inconclusive: is_inconclusive.into(),
             inconclusive_seed: is_inconclusive.then_some(run.seed),
             is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),
+            has_unexplained_failure: run.has_unexplained_failure(),
+            assertion_goals: goals.map(|(message, assertion)| (message.clone(), assertion.is_met)).collect(),
             has_nothing_to_check: false,
             partly_judged: is_partial.into(),
             exposure: run.exposure,
@@ -180,7 +193,11 @@ impl Hunt {
         self.runs += next.runs;
         self.events += next.events;
         self.inconclusive += next.inconclusive;
-        self.inconclusive_seed = self.inconclusive_seed.filter(|_| !next.is_unsupported).or(next.inconclusive_seed);
+        let says_more = next.is_unsupported || next.has_unexplained_failure && !self.has_unexplained_failure;
+        if says_more || self.inconclusive_seed.is_none() {
+            self.inconclusive_seed = next.inconclusive_seed;
+        }
+        self.has_unexplained_failure |= next.has_unexplained_failure;
         self.is_unsupported |= next.is_unsupported;
         self.partly_judged += next.partly_judged;
         self.exposure += next.exposure;
@@ -188,6 +205,9 @@ impl Hunt {
         self.found = self.found.take().or(next.found);
         self.fingerprint = self.fingerprint.take().or(next.fingerprint);
         self.system_calls += next.system_calls;
+        for (message, is_met) in next.assertion_goals {
+            *self.assertion_goals.entry(message).or_default() |= is_met;
+        }
         for (site, faults) in next.sites {
             *self.sites.entry(site).or_default() += faults;
         }

@@ -92,7 +92,8 @@ const DRAIN: Parameter = parameter(
     "drain",
     "`delay`, `grace`",
     "Shuts each replica of a handler down gracefully: callers start to learn that it leaves, it serves for `delay`, and then it only \
-     finishes its work, at most until `grace`. Later turns wait for that. By default the process is killed at once.",
+     finishes its work, at most until `grace`. A real process gets SIGTERM after `delay`. Later turns wait for that. By default the \
+     process is killed at once.",
 );
 const MAX_SURGE: Parameter = parameter(
     "max_surge",

@@ -105,7 +105,7 @@ pub use network::message_log::{Passage, SentMessage};
 pub use network::priorities::PrioritySettings;
 pub use network::tcp::{
     FirstWindow, FutileSegment, Keepalive, Payload, RETRANSMISSIONS, Receipt, ResendTimer, Segment, SegmentContent,
-    TcpSettings, TcpStack,
+    TcpSettings, TcpStack, TracedPayload,
 };
 pub use network::{DropCause, Link};
 pub use node::{HeldRequest, Message, Node, NodeId, View};

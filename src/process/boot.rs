@@ -6,13 +6,15 @@ use std::sync::{Arc, Mutex};
 
 use partita_host::{End, NodeId, SegmentContent, WALL_EPOCH_NANOS};
 use partita_kernel::{Span, Time, stable_hash};
+use partita_store::BootRequest;
 use partita_tcp::names::{KnownService, address_of};
 use partita_tracer::protocol::{Clocks, Command, Exit};
 use partita_tracer::{Tracer, TracerError};
 
-use crate::client::{Conversation, SetKeys};
+use crate::lock;
 use crate::log::Source;
-use crate::machine::{Event, Machine, Replica, describe_exit};
+use crate::machine::{Event, Machine, Replica, Shared, describe_exit, is_broken_script};
+use crate::rehearsal::rehearse;
 use crate::sites::Sites;
 use crate::sockets::{Sockets, visible_ip};
 
@@ -52,7 +54,7 @@ impl Names {
 pub(crate) fn start_machines(
     replicas: &[Replica],
     names: &Names,
-    seed: u64,
+    shared: &Arc<Shared>,
     cancelled: Option<&'static AtomicBool>,
 ) -> Result<Vec<Machine>, TracerError> {
     let mut tracer = Tracer::start(cancelled)
@@ -61,16 +63,14 @@ pub(crate) fn start_machines(
     tracer.ask(&Command::Prepare { programs: programs.into(), hosts: names.hosts() })?;
 
     let tracer = Arc::new(Mutex::new(tracer));
-    let sets = SetKeys::default();
     let mut machines = Vec::new();
     for replica in replicas {
-        let seed = stable_hash(&(seed, &replica.name));
+        let seed = stable_hash(&(shared.seed, &replica.name));
         let mut services = names.services.clone();
         services.sort_by_key(|service| service.name != replica.service_name);
 
         let sockets = Sockets::new(replica.node, services, seed);
-        let machine =
-            Machine::new(replica.clone(), sockets, Arc::clone(&tracer), Conversation::new(Arc::clone(&sets)));
+        let machine = Machine::new(replica.clone(), sockets, Arc::clone(&tracer), Arc::clone(shared));
         let address = visible_ip(address_of(replica.node));
         machine.tell_tracer(&Command::AddMachine {
             machine: replica.node.0,
@@ -170,10 +170,14 @@ enum Stage {
     Ready,
 }
 
-/// Starts the servers, and returns once all of them are ready.
-pub(crate) fn boot(machines: &mut [Machine], cancelled: Option<&'static AtomicBool>) -> Result<(), End> {
+/// Starts the servers, and runs the commands that precede the faults. Returns the time after which all servers were ready.
+pub(crate) fn boot(machines: &mut [Machine], request: &BootRequest<'_>) -> Result<Span, End> {
+    let cancelled = request.cancelled;
     let mut network = PerfectNetwork { machines, now: Time::ZERO, wall_start: WALL_EPOCH_NANOS, cancelled };
-    let result = await_servers(&mut network);
+    let result = await_servers(&mut network).and_then(|()| {
+        let startup = network.now.since(Time::ZERO);
+        rehearse(&mut network, request).map(|()| startup)
+    });
 
     let length = network.now.since(Time::ZERO);
     for machine in machines {
@@ -226,9 +230,11 @@ fn await_servers(network: &mut PerfectNetwork<'_>) -> Result<(), End> {
     }
 }
 
-/// Whether a script has failed in a way that another try cannot mend. A shell uses these codes for a command that it cannot run.
-const fn is_broken_script(exit: &Exit) -> bool {
-    matches!(exit, Exit::NotStarted(_) | Exit::Code(126 | 127))
+/// Whether a machine has a test template that may not start yet. Its entrypoint says when the system is ready, as at Antithesis.
+fn awaits_setup(machine: &Machine) -> bool {
+    let program = &machine.replica.service.program;
+    let has_to_wait = machine.shared.reads_assertions && program.has_template() && !program.has_ready;
+    has_to_wait && !lock(&machine.shared.assertions).is_set_up
 }
 
 fn probe_due_machines(network: &mut PerfectNetwork<'_>, stages: &mut [Stage]) {
@@ -239,6 +245,8 @@ fn probe_due_machines(network: &mut PerfectNetwork<'_>, stages: &mut [Stage]) {
         if machine.replica.service.program.has_ready {
             machine.start_script(Source::Ready, "ready");
             *stage = Stage::Probing;
+        } else if awaits_setup(machine) {
+            *stage = Stage::Starting(network.now + READY_INTERVAL);
         } else {
             *stage = Stage::Ready;
         }
@@ -261,7 +269,7 @@ fn startable(machines: &[Machine], stages: &[Stage]) -> Vec<usize> {
     if is_stuck { waiting.collect() } else { unblocked }
 }
 
-fn failed_start(machine: &Machine, event: Event) -> End {
+pub(crate) fn failed_start(machine: &Machine, event: Event) -> End {
     let (source, cause) = match event {
         Event::Ended(Source::Client, exit) => return machine.client_has_ended(&exit),
         Event::Ended(Source::Run, Exit::Code(0)) => {
@@ -278,10 +286,15 @@ fn failed_start(machine: &Machine, event: Event) -> End {
 
 fn never_ready(machine: &mut Machine) -> End {
     machine.finish_lines();
-    let explanation = format!(
-        "never became ready: its `ready` did not succeed within {LONGEST_BOOT} of simulated time. {}\n{}",
-        machine.log.quote(Source::Ready),
-        machine.log.quote(Source::Run)
-    );
+    let cause = if awaits_setup(machine) {
+        format!(
+            "it has a test template, but no process has reported `antithesis_setup` within {LONGEST_BOOT} of simulated time. \
+             Call the SDK's `setup_complete`, or add a script `ready`."
+        )
+    } else {
+        let lines = machine.log.quote(Source::Ready);
+        format!("its `ready` did not succeed within {LONGEST_BOOT} of simulated time. {lines}")
+    };
+    let explanation = format!("never became ready: {cause}\n{}", machine.log.quote(Source::Run));
     machine.trouble(Some("never became ready"), explanation)
 }

@@ -1,35 +1,32 @@
-//! All machines of one run: their start, their checks at the end, and their records.
+//! All machines of one run: their start, the questions about them, and their records.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard};
 
-use partita_host::{End, NodeId, Simulation, Step};
+use partita_host::{End, NodeId, Simulation};
 use partita_kernel::{Span, Time, stable_hash};
+use partita_store::commands::{Assertion, CommandRun};
 use partita_store::{BootRequest, CrashPoint, ExternalRecords, ExternalRun, ProcessExit, ScriptResult};
 use partita_tcp::names::{KnownService, RECONNECT_AFTER};
 use partita_tracer::TracerError;
-use partita_tracer::protocol::{Command, DATA_FOLDER, Exit, PROGRAMS_FOLDER};
+use partita_tracer::protocol::Command;
 
 use crate::boot::{Names, boot, start_machines};
+use crate::checks::run_check;
 use crate::folder::ProgramsFolder;
 use crate::lock;
-use crate::log::Source;
-use crate::machine::{Machine, Replica, Service, describe_exit};
+use crate::machine::{Machine, Replica, Service, Shared};
 use crate::node::HostedMachine;
 
-/// The path does not come from the user's shell, so that a run repeats in any terminal and in CI.
-const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
 const MOST_MACHINES: usize = 50;
-
-const LONGEST_CHECK: Span = Span::from_secs(60);
-
-/// The end of a check is noticed within this time.
-const CHECK_STEP: Span = Span::from_millis(10);
 
 pub(crate) struct Cluster {
     folder: Arc<ProgramsFolder>,
     machines: Vec<Arc<HostedMachine>>,
+    shared: Arc<Shared>,
+    /// The length of the boot, and of its part until the servers were ready.
+    boot: Span,
+    startup: Span,
 }
 
 /// Sets up and boots the machines, and gives them to the simulation.
@@ -39,8 +36,10 @@ pub(crate) fn start(
     simulation: &mut Simulation,
 ) -> Result<Cluster, TracerError> {
     let names = names_of(simulation);
-    let replicas: Vec<_> =
-        services.iter().flat_map(|(name, service)| replicas_of(name, service, simulation)).collect();
+    let mut replicas = Vec::new();
+    for (name, service) in services {
+        replicas.extend(replicas_of(name, service, simulation).map_err(TracerError::Failed)?);
+    }
     if replicas.len() > MOST_MACHINES {
         return Err(TracerError::Failed(format!(
             "a run may have {MOST_MACHINES} replicas with real processes, but this one has {}",
@@ -48,16 +47,20 @@ pub(crate) fn start(
         )));
     }
 
-    let mut machines = start_machines(&replicas, &names, request.seed, request.cancelled)?;
-    let failure = match fill_data_folders(&mut machines, &names, request)? {
-        None => boot(&mut machines, request.cancelled).err(),
-        failure => failure,
+    let shared = Shared { seed: request.seed, reads_assertions: request.reads_assertions, ..Shared::default() };
+    let shared = Arc::new(shared);
+    let mut machines = start_machines(&replicas, &names, &shared, request.cancelled)?;
+    let booted = match fill_data_folders(&mut machines, &names, request)? {
+        None => boot(&mut machines, request),
+        Some(end) => Err(end),
     };
-    if let Some(end) = failure {
+    let startup = booted.unwrap_or_else(|end| {
         simulation.end_run(end);
-    }
+        Span::ZERO
+    });
 
-    let mut cluster = Cluster { folder: Arc::clone(&services[0].1.folder), machines: Vec::new() };
+    let folder = Arc::clone(&services[0].1.folder);
+    let mut cluster = Cluster { folder, machines: Vec::new(), shared, boot: machines[0].boot, startup };
     for machine in machines {
         let node = machine.replica.node;
         let endpoints = request.endpoints.iter().map(ToString::to_string).collect();
@@ -81,29 +84,19 @@ fn names_of(simulation: &Simulation) -> Names {
     Names { services }
 }
 
-fn replicas_of(service_name: &str, service: &Arc<Service>, simulation: &Simulation) -> Vec<Replica> {
-    let all_names: Vec<_> = simulation.replicas(service_name).map(|node| simulation.name(node)).collect();
+fn replicas_of(service_name: &str, service: &Arc<Service>, simulation: &Simulation) -> Result<Vec<Replica>, String> {
+    let names: Vec<_> = simulation.replicas(service_name).map(|node| simulation.name(node)).collect();
     let mut replicas = Vec::new();
     for (index, node) in simulation.replicas(service_name).enumerate() {
-        let name = all_names[index].to_owned();
-        let mut environment = vec![
-            format!("HOSTNAME={name}"),
-            format!("REPLICA={index}"),
-            format!("REPLICAS={}", all_names.join(" ")),
-            format!("PROGRAMS={PROGRAMS_FOLDER}"),
-            format!("PATH={PATH}"),
-            format!("HOME={DATA_FOLDER}"),
-        ];
-        environment.extend(service.settings.iter().map(|(name, value)| format!("SETTING_{name}={value}")));
         replicas.push(Replica {
             node,
-            name,
+            name: names[index].to_owned(),
             service_name: service_name.to_owned(),
             service: Arc::clone(service),
-            environment,
+            environment: service.environment(index, &names)?,
         });
     }
-    replicas
+    Ok(replicas)
 }
 
 /// Gives each machine the result of its setup. Returns the end of the run if a setup has failed.
@@ -128,70 +121,9 @@ fn fill_data_folders(
     Ok(None)
 }
 
-/// The state of a check after a step of the simulation.
-enum CheckState {
-    /// The present step of time has further events.
-    Running,
-    /// The present step of time is over.
-    Waiting,
-    Succeeded,
-    Failed(Exit),
-    TimedOut,
-    /// A machine has done something that cannot be simulated.
-    Unsupported {
-        node: NodeId,
-        explanation: String,
-    },
-    /// Its machine or the run has ended.
-    CutShort,
-}
-
-impl CheckState {
-    fn after(step: Option<Step>, machine: &mut Machine, is_overdue: bool) -> Self {
-        match (machine.check_exit.take(), step) {
-            (Some(Exit::Code(0)), _) => Self::Succeeded,
-            (Some(exit), _) => Self::Failed(exit),
-            (None, None | Some(Step::Ended(End::Quiet))) if is_overdue => Self::TimedOut,
-            (None, None | Some(Step::Ended(End::Quiet))) if machine.is_checking() => Self::Waiting,
-            (None, Some(Step::Ended(End::Unsupported { node, explanation, .. }))) => {
-                Self::Unsupported { node, explanation }
-            }
-            (None, None | Some(Step::Ended(_))) => Self::CutShort,
-            (None, Some(_)) => Self::Running,
-        }
-    }
-}
-
-fn run_check(hosted: &HostedMachine, name: &str, simulation: &mut Simulation) -> ScriptResult {
-    let node = lock(&hosted.machine).start_check(name);
-    simulation.wake_sockets(node);
-
-    let deadline = simulation.now() + LONGEST_CHECK;
-    let mut until = simulation.now() + CHECK_STEP;
-    loop {
-        let step = simulation.run_until(until);
-        let mut machine = lock(&hosted.machine);
-        let failure = match CheckState::after(step, &mut machine, until >= deadline) {
-            CheckState::Running => continue,
-            CheckState::Waiting => {
-                until += CHECK_STEP;
-                continue;
-            }
-            CheckState::Succeeded => {
-                let quoted: Vec<_> = machine.violations.iter().map(|line| format!("| {line}")).collect();
-                return ScriptResult::Finished(quoted.join("\n"));
-            }
-            CheckState::Unsupported { node, explanation } => {
-                return ScriptResult::Failed(format!("did not end, because {} {explanation}", simulation.name(node)));
-            }
-            CheckState::Failed(exit) => {
-                format!("{}. A check prints violations and exits with 0", describe_exit(&exit))
-            }
-            CheckState::TimedOut => format!("did not end within {LONGEST_CHECK} of simulated time"),
-            CheckState::CutShort => "was cut short, because its machine or the run has ended".to_owned(),
-        };
-        machine.finish_lines();
-        return ScriptResult::Failed(format!("{failure}. {}", machine.log.quote(Source::Check)));
+impl Cluster {
+    fn machine(&self, node: NodeId) -> Option<MutexGuard<'_, Machine>> {
+        self.machines.iter().map(|hosted| lock(&hosted.machine)).find(|machine| machine.replica.node == node)
     }
 }
 
@@ -210,6 +142,47 @@ impl ExternalRun for Cluster {
         results
     }
 
+    fn start_command(&self, node: NodeId, name: &str, simulation: &mut Simulation) {
+        let mut machine = self.machine(node).expect("only a machine has commands");
+        machine.set_time(simulation.now());
+        machine.start_command(name, None);
+        drop(machine);
+        simulation.wake_sockets(node);
+    }
+
+    fn running_commands(&self) -> Vec<(String, Time)> {
+        let on_host = |at: Time| Time::ZERO + at.since(Time::ZERO + self.boot);
+        lock(&self.shared.commands).running.iter().map(|it| (it.name.clone(), on_host(it.deadline))).collect()
+    }
+
+    fn kill_commands(&self, simulation: &mut Simulation) {
+        for hosted in &self.machines {
+            let mut machine = lock(&hosted.machine);
+            let node = machine.replica.node;
+            let has_victims = machine.kill_commands(|_| true);
+            drop(machine);
+            if has_victims {
+                simulation.wake_sockets(node);
+            }
+        }
+    }
+
+    fn ended_commands(&self) -> Vec<CommandRun> {
+        lock(&self.shared.commands).ended.clone()
+    }
+
+    fn assertions(&self) -> BTreeMap<String, Assertion> {
+        lock(&self.shared.assertions).by_message.clone()
+    }
+
+    fn logged_errors(&self, from: Time, until: Time) -> Vec<(NodeId, String)> {
+        let error_of = |hosted: &Arc<HostedMachine>| {
+            let machine = lock(&hosted.machine);
+            Some((machine.replica.node, machine.log.error_within(from + self.boot..=until + self.boot)?))
+        };
+        self.machines.iter().filter_map(error_of).collect()
+    }
+
     fn exits(&self) -> Vec<ProcessExit> {
         let mut exits: Vec<_> = self.machines.iter().flat_map(|hosted| lock(&hosted.machine).exits.clone()).collect();
         exits.sort_by_key(|exit| exit.at);
@@ -217,8 +190,7 @@ impl ExternalRun for Cluster {
     }
 
     fn running_since(&self, node: NodeId) -> Option<Time> {
-        let mut machines = self.machines.iter().map(|hosted| lock(&hosted.machine));
-        machines.find(|machine| machine.replica.node == node)?.running_since()
+        self.machine(node)?.running_since()
     }
 
     fn system_calls(&self) -> u64 {
@@ -226,14 +198,18 @@ impl ExternalRun for Cluster {
     }
 
     fn boot_length(&self) -> Span {
-        lock(&self.machines[0].machine).boot
+        self.startup
     }
 
     fn crash_points(&self, node: NodeId, skipped: usize) -> Vec<CrashPoint> {
-        let mut machines = self.machines.iter().map(|hosted| lock(&hosted.machine));
-        let machine = machines.find(|machine| machine.replica.node == node);
+        let machine = self.machine(node);
         let points = machine.as_ref().and_then(|machine| machine.sites.as_ref()?.points.get(skipped..));
         points.unwrap_or_default().to_vec()
+    }
+
+    fn archive_data_folders(&self) -> Vec<(String, Vec<u8>)> {
+        let machines = self.machines.iter().map(|hosted| lock(&hosted.machine));
+        machines.filter_map(|it| Some((it.replica.name.clone(), it.archive_data_folder()?))).collect()
     }
 
     fn take_records(&self) -> ExternalRecords {
@@ -258,6 +234,7 @@ impl ExternalRun for Cluster {
             lines,
             host_files,
             system_calls,
+            data_folders: Vec::new(),
             environment: self.folder.fingerprints.describe(&self.folder.absolute, &executables),
         }
     }

@@ -5,6 +5,11 @@ use std::io::{ErrorKind, Read};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use partita_host::Request;
+use partita_store::commands::CommandKind;
+use partita_tracer::protocol::PROGRAMS_FOLDER;
+
+use crate::environment;
 use crate::fingerprints::Fingerprints;
 use crate::setup::SetupCache;
 
@@ -27,6 +32,22 @@ pub(crate) struct Program {
     pub(crate) has_setup: bool,
     pub(crate) has_ready: bool,
     pub(crate) has_client: bool,
+    /// The names of the executables in `tests`, in their order.
+    pub(crate) commands: Vec<String>,
+    /// The text of `.env`.
+    pub(crate) env_file: String,
+}
+
+impl Program {
+    pub(crate) fn commands_for(&self, request: &Request) -> Vec<&str> {
+        let (false, Request::Custom { name, .. }) = (self.has_client, request) else { return Vec::new() };
+        let names = self.commands.iter().map(String::as_str);
+        names.filter(|it| it.starts_with(name) && CommandKind::of(it).is_of_load()).collect()
+    }
+
+    pub(crate) fn has_template(&self) -> bool {
+        self.commands.iter().any(|name| CommandKind::of(name) != CommandKind::Plain)
+    }
 }
 
 impl ProgramsFolder {
@@ -53,7 +74,59 @@ impl ProgramsFolder {
             has_setup: self.has_script(name, "setup")?,
             has_ready: self.has_script(name, "ready")?,
             has_client: self.has_script(name, "client")?,
+            commands: self.commands(name)?,
+            env_file: self.read_env_file(name)?,
         })
+    }
+
+    /// A team's own folder of tests also has sources and data, so only a file with the prefix of a template has to be executable.
+    fn commands(&self, program: &str) -> Result<Vec<String>, String> {
+        let mut commands = Vec::new();
+        for name in self.files_of_tests(program) {
+            match self.has_script(program, &format!("tests/{name}")) {
+                Ok(_) => commands.push(name),
+                Err(flaw) if CommandKind::of(&name) != CommandKind::Plain => return Err(flaw),
+                Err(_) => {}
+            }
+        }
+        Ok(commands)
+    }
+
+    fn files_of_tests(&self, program: &str) -> Vec<String> {
+        let mut names = entries(&self.absolute.join(program).join("tests"), |path| !path.is_dir());
+        names.retain(|name| !name.starts_with('.') && !name.starts_with("helper_") && !name.ends_with('~'));
+        names
+    }
+
+    /// Returns the reason why no command of a program has a name that begins with this.
+    pub(crate) fn lack_of_command(&self, program: &Program, prefix: &str) -> String {
+        let files = self.files_of_tests(&program.name);
+        let similar = files.iter().filter(|name| name.starts_with(prefix));
+        let mut flaws = similar.filter_map(|name| self.has_script(&program.name, &format!("tests/{name}")).err());
+
+        flaws.next().unwrap_or_else(|| {
+            let known = if program.commands.is_empty() { "none".to_owned() } else { program.commands.join(", ") };
+            let path = self.show(&program.name, &format!("tests/{prefix}"));
+            format!("{path} is missing; the commands of this program are: {known}")
+        })
+    }
+
+    fn read_env_file(&self, program: &str) -> Result<String, String> {
+        let path = self.absolute.join(program).join(".env");
+        let shown = self.show(program, ".env");
+
+        // A folder of this name is usually a virtual environment of Python.
+        if path.is_dir() || path.symlink_metadata().is_err() {
+            return Ok(String::new());
+        }
+
+        let mut bytes = Vec::new();
+        let limit = environment::MOST_BYTES;
+        let read = File::open(&path).and_then(|file| file.take(limit as u64 + 1).read_to_end(&mut bytes));
+        if read.map_err(|error| format!("{shown} cannot be read: {error}"))? > limit {
+            return Err(format!("{shown} is longer than {limit} bytes; keep long values in other files"));
+        }
+        partita_kernel::decode(&bytes).map(String::from).map_err(|flaw| format!("in {shown}, {}", flaw.says))
     }
 
     /// Checks that a program has a usable check of this name.
@@ -94,7 +167,7 @@ impl ProgramsFolder {
 
         let mut header = Vec::new();
         File::open(&path).and_then(|file| file.take(HEADER_BYTES).read_to_end(&mut header)).map_err(unreadable)?;
-        check_header(&header).map(|()| true).map_err(|flaw| format!("{shown} {flaw}"))
+        check_header(&header, &self.absolute).map(|()| true).map_err(|flaw| format!("{shown} {flaw}"))
     }
 }
 
@@ -107,7 +180,7 @@ fn check_name(name: &str) -> Result<(), String> {
 }
 
 /// Returns the reason why the kernel would not execute a file that begins with these bytes.
-fn check_header(header: &[u8]) -> Result<(), String> {
+fn check_header(header: &[u8], programs: &Path) -> Result<(), String> {
     if header.starts_with(b"\x7fELF") {
         return Ok(());
     }
@@ -123,17 +196,22 @@ fn check_header(header: &[u8]) -> Result<(), String> {
         return Err("has Windows line endings (CRLF); save it with LF, or run `dos2unix` on it".to_owned());
     }
 
-    match first_line.split_whitespace().next() {
-        Some(interpreter) if interpreter.starts_with('/') && Path::new(interpreter).is_file() => Ok(()),
-        other => {
-            Err(format!("names the interpreter {:?}, which is not installed at that path", other.unwrap_or_default()))
-        }
+    let interpreter = Path::new(first_line.split_whitespace().next().unwrap_or_default());
+    let on_host = interpreter.strip_prefix(PROGRAMS_FOLDER).map_or(interpreter.to_owned(), |it| programs.join(it));
+    if interpreter.is_absolute() && on_host.is_file() {
+        return Ok(());
     }
+    Err(format!("names the interpreter {interpreter:?}, which is not installed at that path"))
 }
 
-fn listed(folder: &Path, is_wanted: fn(&Path) -> bool) -> String {
+fn entries(folder: &Path, is_wanted: fn(&Path) -> bool) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten().filter(|entry| is_wanted(&entry.path()));
     let mut names: Vec<_> = entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
     names.sort();
+    names
+}
+
+fn listed(folder: &Path, is_wanted: fn(&Path) -> bool) -> String {
+    let names = entries(folder, is_wanted);
     if names.is_empty() { "none".to_owned() } else { names.join(", ") }
 }

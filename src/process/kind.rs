@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use partita_host::{Birth, EndpointId, Key, Request, Simulation};
 use partita_scenario::input::{Fields, anything, boolean, list, one_of, service_name, text, titled};
+use partita_store::commands::CommandKind;
 use partita_store::{
     BootRequest, CallSelection, Crashes, Declaration, Dependency, ExternalRun, ExternalService, OnwardCalls,
     Protocol, RoutedRequest, Tolerance,
@@ -79,7 +80,7 @@ pub(crate) fn read(folder: &Arc<ProgramsFolder>, fields: &mut Fields<'_>) -> Opt
         return None;
     }
 
-    Some(ProcessKind(Arc::new(Service {
+    let service = Service {
         folder: Arc::clone(folder),
         program: program?,
         needs,
@@ -87,7 +88,12 @@ pub(crate) fn read(folder: &Arc<ProgramsFolder>, fields: &mut Fields<'_>) -> Opt
         passes_on_to,
         settings,
         tolerance: Tolerance { clocks: wrong_clocks?, drift_ppb: 0, ..Tolerance::asynchronous(crashes?) },
-    })))
+    };
+    if let Err(flaw) = service.environment(0, &["replica-0"]) {
+        fields.refuse("program", flaw);
+        return None;
+    }
+    Some(ProcessKind(Arc::new(service)))
 }
 
 /// Accepts only values that mean nothing to a shell, so that a scenario file cannot smuggle a command into a careless script.
@@ -173,12 +179,46 @@ impl ExternalService for ProcessKind {
         self.0.folder.find_check(&self.0.program.name, name).err()
     }
 
-    fn refuses_requests(&self) -> Option<String> {
-        (!self.0.program.has_client).then(|| {
-            format!(
-                "clients call this service, so it needs the script {}",
-                self.0.folder.show(&self.0.program.name, "client")
-            )
+    fn refuses_request(&self, request: &Request) -> Option<String> {
+        let Service { folder, program, .. } = &*self.0;
+        if program.has_client || !program.commands_for(request).is_empty() {
+            return None;
+        }
+
+        let client = folder.show(&program.name, "client");
+        Some(match (request, program.commands.iter().find(|name| CommandKind::of(name).is_of_load())) {
+            (Request::Custom { name, .. }, _) if program.commands.iter().any(|it| it.starts_with(name)) => {
+                format!("the commands that begin with {name:?} run before or after the load, and not as operations")
+            }
+            (Request::Custom { name, .. }, _) => format!(
+                "without the script {client}, the operation {name:?} needs a command, but {}",
+                folder.lack_of_command(program, name)
+            ),
+            (_, Some(command)) => format!(
+                "the operation `{}` needs the script {client}; to run a command, give the client \"operations\": \
+                 {{ \"custom\": {{ {command:?}: {{}} }} }}",
+                request.kind()
+            ),
+            (_, None) => format!("clients call this service, so it needs the script {client}"),
         })
+    }
+
+    fn commands_for(&self, request: &Request) -> Vec<&str> {
+        self.0.program.commands_for(request)
+    }
+
+    fn commands(&self) -> &[String] {
+        &self.0.program.commands
+    }
+
+    fn find_test(&self, name: &str) -> Result<&str, String> {
+        let similar = Vec::from_iter(self.commands().iter().map(String::as_str).filter(|it| it.starts_with(name)));
+        match similar[..] {
+            [] => Err(self.0.folder.lack_of_command(&self.0.program, name)),
+            [only] => Ok(only),
+            // The whole name sorts before the longer ones.
+            [first, ..] if first == name => Ok(first),
+            _ => Err(format!("several commands begin with {name:?}; name one of them: {}", similar.join(", "))),
+        }
     }
 }

@@ -5,9 +5,14 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod archive;
+mod assertions;
 mod boot;
+mod checks;
 mod client;
 mod cluster;
+mod commands;
+mod environment;
 mod fingerprints;
 mod folder;
 mod kind;
@@ -15,7 +20,9 @@ mod log;
 mod machine;
 mod node;
 mod power;
+mod rehearsal;
 mod setup;
+mod shutdown;
 mod sites;
 mod sockets;
 
@@ -56,7 +63,7 @@ impl Processes {
         Self { folder: Arc::new(ProgramsFolder::new(folder.into())) }
     }
 
-    /// Adds the kind `process` and the expectations `script` and `exits` to a registry.
+    /// Adds the kind `process` and the expectations about real processes to a registry.
     #[must_use]
     pub fn register(self, registry: Registry) -> Registry {
         let doc = "Unmodified Linux programs, which the scripts in a folder start.";

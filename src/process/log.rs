@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write;
+use std::ops::RangeInclusive;
 
 use partita_host::NodeId;
 use partita_kernel::{Span, Time, stable_hash};
@@ -32,11 +33,13 @@ pub(crate) enum Source {
     Ready,
     Client,
     Check,
+    /// A command from the folder `tests`.
+    Test,
     /// A request to the client, or its answer.
     Exchange,
     Partita,
-    /// The site of a crash, the files that it has changed, and the effects of other faults of the disk.
-    Disk,
+    /// The effects of a fault, such as the site of a crash and the files that it has changed. A story quotes these lines.
+    Fault,
 }
 
 impl Source {
@@ -47,7 +50,8 @@ impl Source {
             Self::Ready => "ready",
             Self::Client | Self::Exchange => "client",
             Self::Check => "check",
-            Self::Partita | Self::Disk => "partita",
+            Self::Test => "test",
+            Self::Partita | Self::Fault => "partita",
         }
     }
 }
@@ -87,6 +91,13 @@ pub(crate) fn shortened(line: &str) -> String {
     }
 }
 
+/// Whether a line names an error, and is no frame of a stack trace.
+fn names_error(line: &str) -> bool {
+    let text = line.to_lowercase();
+    let is_frame = line.starts_with(char::is_whitespace);
+    !is_frame && ["error", "exception", "fatal", "panic"].iter().any(|word| text.contains(word))
+}
+
 /// Hashes the words of a line that have no digit.
 fn form_of(text: &str) -> u64 {
     let words = text.split(|it: char| !it.is_alphanumeric());
@@ -108,12 +119,13 @@ impl Log {
     /// Returns the last line of a script that names an error, or else its last line. A stack trace may come before or after that line.
     pub(crate) fn last_error(&self, source: Source) -> Option<String> {
         let lines = self.last_lines(source, LONGEST_STACK_TRACE);
-        let names_error = |line: &&String| {
-            let is_frame = line.starts_with(char::is_whitespace);
-            !is_frame
-                && ["error", "exception", "fatal", "panic"].iter().any(|word| line.to_lowercase().contains(word))
-        };
-        lines.iter().rfind(names_error).or(lines.last()).cloned()
+        lines.iter().rfind(|line| names_error(line)).or(lines.last()).cloned()
+    }
+
+    /// Returns the last line of the server that names an error, among those in a time since the start of the boot.
+    pub(crate) fn error_within(&self, time: RangeInclusive<Time>) -> Option<String> {
+        let mut lines = self.lines.iter().filter(|line| line.source == Source::Run && time.contains(&line.at));
+        lines.rfind(|line| names_error(&line.text)).map(|line| shortened(&line.text))
     }
 
     fn last_lines(&self, source: Source, count: usize) -> Vec<String> {
@@ -136,7 +148,7 @@ impl Log {
         let mut latest_of_form = BTreeMap::new();
         let mut news = Vec::new();
         for (number, line) in self.lines.iter().enumerate() {
-            let is_note = line.source == Source::Disk;
+            let is_note = line.source == Source::Fault;
             let Some(nanos) = line.at.as_nanos().checked_sub(boot.as_nanos()) else { continue };
             if !(is_note || matches!(line.source, Source::Run | Source::Client)) || line.text.trim().is_empty() {
                 continue;

@@ -14,11 +14,15 @@ use partita_tracer::protocol::{
 };
 use partita_tracer::{Tracer, TracerError};
 
-use crate::client::{Conversation, Question};
+use crate::assertions::{self, Assertions};
+use crate::client::{Conversation, Question, SetKeys};
+use crate::commands::Commands;
+use crate::environment::Variables;
 use crate::folder::{Program, ProgramsFolder};
 use crate::lock;
 use crate::log::{Log, Source, printable, shortened};
 use crate::setup::Setup;
+use crate::shutdown::Shutdown;
 use crate::sites::{Outlet, Sites};
 use crate::sockets::Sockets;
 
@@ -43,6 +47,25 @@ pub(crate) struct Service {
     pub(crate) passes_on_to: Option<String>,
     pub(crate) settings: Vec<(String, String)>,
     pub(crate) tolerance: Tolerance,
+}
+
+impl Service {
+    /// Returns the variables of the replica with an index among some names.
+    pub(crate) fn environment(&self, index: usize, names: &[&str]) -> Result<Vec<String>, String> {
+        let variables = Variables::of_replica(index, names, &self.settings).with_file(&self.program.env_file);
+        let located = |flaw| format!("in {}, {flaw}", self.folder.show(&self.program.name, ".env"));
+        variables.map(Variables::into_strings).map_err(located)
+    }
+}
+
+/// The state that all machines of a run have in common.
+#[derive(Debug, Default)]
+pub(crate) struct Shared {
+    pub(crate) seed: u64,
+    pub(crate) reads_assertions: bool,
+    pub(crate) sets: SetKeys,
+    pub(crate) commands: Mutex<Commands>,
+    pub(crate) assertions: Mutex<Assertions>,
 }
 
 /// The identity of a replica, and all that its scripts are told.
@@ -83,6 +106,7 @@ pub(crate) struct Wakeup {
 #[derive(Debug)]
 pub(crate) struct Machine {
     pub(crate) replica: Replica,
+    pub(crate) shared: Arc<Shared>,
     pub(crate) sockets: Sockets,
     pub(crate) log: Log,
     /// The length of the boot, once it is over. The machine's clocks and its stack stay ahead of the host's by that much.
@@ -92,6 +116,8 @@ pub(crate) struct Machine {
     pub(crate) setup: Option<Arc<Setup>>,
     /// The time at which its server has started, on the clock of its stack; `None` while it has none.
     started: Option<Time>,
+    pub(crate) server_job: JobId,
+    pub(crate) shutdown: Shutdown,
     pub(crate) exits: Vec<ProcessExit>,
     /// Whether the next kill only clears up after an exit.
     pub(crate) has_exited: bool,
@@ -124,15 +150,17 @@ pub(crate) fn describe_exit(exit: &Exit) -> String {
     }
 }
 
+/// Whether a script has failed in a way that another try cannot mend. A shell uses these codes for a command that it cannot run.
+pub(crate) const fn is_broken_script(exit: &Exit) -> bool {
+    matches!(exit, Exit::NotStarted(_) | Exit::Code(126 | 127))
+}
+
 impl Machine {
-    pub(crate) fn new(
-        replica: Replica,
-        sockets: Sockets,
-        tracer: Arc<Mutex<Tracer>>,
-        conversation: Conversation,
-    ) -> Self {
+    pub(crate) fn new(replica: Replica, sockets: Sockets, tracer: Arc<Mutex<Tracer>>, shared: Arc<Shared>) -> Self {
         Self {
             replica,
+            conversation: Conversation::new(Arc::clone(&shared.sets)),
+            shared,
             sockets,
             log: Log::default(),
             boot: Span::ZERO,
@@ -140,6 +168,8 @@ impl Machine {
             host_files: Vec::new(),
             setup: None,
             started: None,
+            server_job: 0,
+            shutdown: Shutdown::NotRequested,
             exits: Vec::new(),
             has_exited: false,
             system_calls: 0,
@@ -148,7 +178,6 @@ impl Machine {
             violations: Vec::new(),
             check_exit: None,
             tracer,
-            conversation,
             jobs: BTreeMap::new(),
             started_jobs: 0,
             inputs: Vec::new(),
@@ -166,7 +195,7 @@ impl Machine {
     }
 
     /// Turns a time of the stack into one of the host. The boot counts as time zero.
-    const fn host_time(&self, at: Time) -> Time {
+    pub(crate) const fn host_time(&self, at: Time) -> Time {
         Time::from_nanos(at.as_nanos().saturating_sub(self.boot.as_nanos()))
     }
 
@@ -214,15 +243,22 @@ impl Machine {
     }
 
     /// Starts a script of the program in the next slice.
-    pub(crate) fn start_script(&mut self, source: Source, script: &str) {
+    pub(crate) fn start_script(&mut self, source: Source, script: &str) -> JobId {
+        // An SDK may print a notice, which would count as an answer or a violation.
+        let mut environment = self.replica.environment.clone();
+        if self.shared.reads_assertions && matches!(source, Source::Run | Source::Test) {
+            environment.extend(assertions::variables());
+        }
+
         self.started_jobs += 1;
         self.jobs.insert(self.started_jobs, Job { source, unfinished: Default::default() });
         self.inputs.push(Input::Start {
             job: self.started_jobs,
             executable: format!("{PROGRAMS_FOLDER}/{}/{script}", self.replica.service.program.name),
-            environment: self.replica.environment.clone(),
+            environment,
             has_input: source == Source::Client,
         });
+        self.started_jobs
     }
 
     /// Starts a check in the next slice, and returns the node. An earlier check that has not ended is ignored from now on.
@@ -240,7 +276,7 @@ impl Machine {
 
     pub(crate) fn start_server(&mut self) {
         self.started = Some(self.sockets.stack.now);
-        self.start_script(Source::Run, "run");
+        self.server_job = self.start_script(Source::Run, "run");
         if self.replica.service.program.has_client {
             self.start_script(Source::Client, "client");
         }
@@ -327,6 +363,7 @@ impl Machine {
     fn take_output(&mut self, output: Output, events: &mut Vec<Event>) -> Result<(), End> {
         match output {
             Output::Printed { job, is_error, bytes } => self.take_text(job, is_error, &bytes, events)?,
+            Output::Reported { process, bytes } => self.take_report(process, &bytes)?,
             Output::Executed { path } => _ = self.executables.insert(path),
             Output::FatalSignal { job, signal, command } => {
                 if self.jobs.get(&job).is_some_and(|job| job.source == Source::Run) {
@@ -340,6 +377,7 @@ impl Machine {
                 if source == Source::Check {
                     self.check_exit = Some(exit.clone());
                 }
+                events.extend(self.end_command(job, Some(&exit)));
                 events.push(Event::Ended(source, exit));
             }
             Output::CrashPoint { call, previous, nanos } => {
@@ -362,6 +400,13 @@ impl Machine {
         Ok(())
     }
 
+    fn take_report(&self, process: i32, bytes: &[u8]) -> Result<(), End> {
+        let at = if self.sites.is_some() { self.host_time(self.sockets.stack.now) } else { Time::ZERO };
+        lock(&self.shared.assertions).take(self.replica.node, process, at, bytes).map_err(|flaw| {
+            self.trouble(Some("reported a malformed assertion"), format!("wrote a line to sdk.jsonl, but {flaw}"))
+        })
+    }
+
     fn note_output(&mut self, outlet: Outlet) -> Option<Event> {
         let now = self.host_time(self.sockets.stack.now);
         self.sites.as_mut()?.note_output(outlet, now).map(Event::ReachedSite)
@@ -380,7 +425,7 @@ impl Machine {
             let line = std::mem::take(unfinished);
             let source = job.source;
             if !is_answer {
-                self.take_line(source, is_error, &line);
+                self.take_line(id, source, is_error, &line);
             } else if !line.trim_ascii().is_empty() {
                 events.push(self.take_answer(line.trim_ascii())?);
                 events.extend(self.note_output(Outlet::Answer));
@@ -389,11 +434,14 @@ impl Machine {
         Ok(())
     }
 
-    fn take_line(&mut self, source: Source, is_error: bool, line: &[u8]) {
+    fn take_line(&mut self, job: JobId, source: Source, is_error: bool, line: &[u8]) {
         let text = printable(line.strip_suffix(b"\n").unwrap_or(line));
         if source == Source::Check && !is_error && !text.trim().is_empty() && self.violations.len() < MOST_VIOLATIONS
         {
             self.violations.push(shortened(&text));
+        }
+        if source == Source::Test {
+            self.note_line_of_command(job, &text);
         }
         self.note(source, text);
     }
@@ -419,7 +467,7 @@ impl Machine {
         let source = job.source;
         for (line, is_error) in std::mem::take(&mut job.unfinished).into_iter().zip([false, true]) {
             if !line.is_empty() {
-                self.take_line(source, is_error, &line);
+                self.take_line(id, source, is_error, &line);
             }
         }
     }
@@ -452,15 +500,19 @@ impl Machine {
         let now = self.host_time(self.sockets.stack.now);
         let site = self.sites.as_mut().and_then(|sites| sites.note_kill(now));
         if let (Some(site), false) = (site, std::mem::take(&mut self.has_exited)) {
-            self.note(Source::Disk, format!("the crash comes {site}"));
+            self.note(Source::Fault, format!("the crash comes {site}"));
         }
 
         // A tracer that has failed says so again at the next slice.
         _ = self.tell_tracer(&Command::Kill { machine: self.replica.node.0, is_silent });
         self.conversation.forget_open_requests();
-        self.jobs.clear();
+        for job in std::mem::take(&mut self.jobs).into_keys() {
+            self.end_command(job, None);
+        }
+        lock(&self.shared.assertions).forget_unfinished_lines(self.replica.node);
         self.inputs.retain(|input| matches!(input, Input::DiskFaults(_)));
         self.disk_errors.clear();
         self.started = None;
+        self.shutdown = Shutdown::NotRequested;
     }
 }

@@ -14,6 +14,7 @@ use crate::client::Question;
 use crate::lock;
 use crate::log::Source;
 use crate::machine::{Event, Machine, describe_exit};
+use crate::shutdown::Shutdown;
 use crate::sockets::Sockets;
 
 /// A machine after its boot. It outlives the crashes of its node.
@@ -62,11 +63,26 @@ impl TcpStack for HostedMachine {
     fn end_process(&self, is_silent: bool, now: Time) {
         let mut machine = lock(&self.machine);
         machine.set_time(now);
+        if machine.shutdown == Shutdown::Signalled {
+            machine.note(Source::Fault, "its `run` has not ended since SIGTERM".to_owned());
+        }
+
         let was_running = machine.is_running();
         machine.kill(is_silent);
         if was_running {
             machine.note(Source::Partita, "all processes are killed".to_owned());
         }
+    }
+
+    fn request_stop(&self, now: Time) -> bool {
+        let mut machine = lock(&self.machine);
+        machine.set_time(now);
+        machine.request_stop();
+        true
+    }
+
+    fn has_stopped(&self) -> Option<bool> {
+        Some(lock(&self.machine).shutdown == Shutdown::Finished)
     }
 
     fn crash_files(&self, keeps: CrashKeeps, seed: u64, now: Time) -> Option<CrashLoss> {
@@ -149,10 +165,11 @@ fn follow(event: Event, machine: &mut Machine, cx: &mut Context<'_, ProcessNode>
         Event::Answer(id, reply) => cx.reply(id, reply),
         Event::ReachedSite(site) => cx.internals().reach_site(&site),
         Event::DiskFaultHit(fault) => cx.internals().touch_disk_fault(fault),
+        Event::Ended(Source::Run, exit) if machine.shutdown == Shutdown::Signalled => machine.finish_stop(&exit),
 
         // A sound server may stop at an error of its disk, as PostgreSQL does. That counts as a crash, and so is no finding.
         Event::FatalSignal { signal, command } if !machine.disk_errors.is_empty() => {
-            machine.note(Source::Disk, format!("after an error of the disk, `{command}` dies of {signal}"));
+            machine.note(Source::Fault, format!("after an error of the disk, `{command}` dies of {signal}"));
         }
         Event::Ended(source @ (Source::Run | Source::Client), exit) if !machine.disk_errors.is_empty() => {
             let reason = format!("after an error of the disk, its `{}` {}", source.name(), describe_exit(&exit));
@@ -205,6 +222,13 @@ impl Node for ProcessNode {
 
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         self.advance(cx, |machine, hosted, cx| {
+            if !machine.replica.service.program.has_client {
+                if let Err(reason) = machine.start_operation(id, request) {
+                    cx.reply(id, Reply::NotDone(reason));
+                }
+                return;
+            }
+
             let endpoint =
                 hosted.endpoints.iter().find(|name| cx.headers().endpoint() == Some(EndpointId::new(name)));
             let question = Question {

@@ -51,7 +51,7 @@ impl Machine {
             }
         };
         if self.disk_errors.insert(error) {
-            self.note(Source::Disk, text.to_owned());
+            self.note(Source::Fault, text.to_owned());
         }
     }
 
@@ -80,16 +80,19 @@ impl Machine {
         }
         for torn in files.iter().filter(|file| file.is_torn) {
             let name = printable(torn.name.as_bytes());
-            self.note(Source::Disk, format!("the loss of power has torn a write to {name}, and kept its first part"));
+            self.note(
+                Source::Fault,
+                format!("the loss of power has torn a write to {name}, and kept its first part"),
+            );
         }
         let undone = Vec::from_iter(files.iter().filter(|file| file.writes > u64::from(file.is_torn)));
         if !undone.is_empty() {
             let names = listed(undone.iter().map(|file| &file.name));
-            self.note(Source::Disk, format!("the loss of power has undone writes to {names}"));
+            self.note(Source::Fault, format!("the loss of power has undone writes to {names}"));
         }
         if !names.is_empty() {
             self.note(
-                Source::Disk,
+                Source::Fault,
                 format!(
                     "the loss of power has undone {}, for lack of a finished sync of the folder",
                     listed(names.iter())

@@ -76,7 +76,7 @@ impl SetupCache {
 }
 
 fn run_setup(replica: &Replica, names: &Names, cancelled: Option<&'static AtomicBool>) -> Result<Setup, TracerError> {
-    let mut machines = start_machines(std::slice::from_ref(replica), names, 0, cancelled)?;
+    let mut machines = start_machines(std::slice::from_ref(replica), names, &Arc::default(), cancelled)?;
     machines[0].start_script(Source::Setup, "setup");
     let result = await_setup(&mut machines, cancelled);
 

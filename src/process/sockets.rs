@@ -196,6 +196,7 @@ impl Sockets {
             Output::CrashPoint { .. }
             | Output::DiskFaultHit { .. }
             | Output::Printed { .. }
+            | Output::Reported { .. }
             | Output::Ended { .. }
             | Output::FatalSignal { .. }
             | Output::Executed { .. } => {

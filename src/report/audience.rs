@@ -9,6 +9,9 @@ use partita_scenario::{Run, Scenario};
 
 use super::visible::Paint;
 
+/// The start of a line that a process has printed, within an explanation.
+pub(super) const QUOTED_LINE: &str = "\n| ";
+
 /// The terminal and the command line of the user who reads a report.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Audience<'a> {
@@ -107,8 +110,19 @@ fn quoted_for_windows(word: &str) -> String {
     format!("'{}'", word.chars().flat_map(doubled).collect::<String>())
 }
 
-/// Writes prose in lines of at most `width` columns, each after `indent`.
+/// Writes prose in lines of at most `width` columns, each after `indent`. The quoted lines of a process stay as they are.
 pub fn wrap(text: &mut String, prose: &str, indent: &str, width: usize) {
+    let mut rest = prose;
+    while let Some((paragraph, quoted)) = rest.split_once(QUOTED_LINE) {
+        let line = quoted.lines().next().unwrap_or_default();
+        wrap_paragraph(text, paragraph, indent, width);
+        *text += &format!("{indent}| {}\n", line.trim_end());
+        rest = &quoted[line.len()..];
+    }
+    wrap_paragraph(text, rest, indent, width);
+}
+
+fn wrap_paragraph(text: &mut String, prose: &str, indent: &str, width: usize) {
     let words: Vec<_> = prose.split_whitespace().collect();
     if words.is_empty() {
         return;
@@ -157,5 +171,12 @@ mod tests {
         let mut text = String::new();
         wrap(&mut text, "a bc  def\nghij k", "  ", 8);
         assert_eq!(text, "  a bc\n  def\n  ghij k\n");
+    }
+
+    #[test]
+    fn quoted_lines_stay_whole() {
+        let mut text = String::new();
+        wrap(&mut text, "it printed:\n| a  long line\n|   b\nand so", " ", 8);
+        assert_eq!(text, " it\n printed:\n | a  long line\n |   b\n and so\n");
     }
 }

@@ -64,7 +64,7 @@ pub(super) fn first_paragraph(text: Text) -> Text {
 }
 
 pub(super) fn in_one_line(string: &str) -> String {
-    string.replace('\n', " ")
+    if string.contains(super::audience::QUOTED_LINE) { string.to_owned() } else { string.replace('\n', " ") }
 }
 
 /// Whether a string looks like the start of a sentence: a capital, a digit or a quote.

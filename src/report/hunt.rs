@@ -11,6 +11,7 @@ use super::caveats::{omissions_sentence, starvation_sentence};
 
 /// The largest number of rare paths that a report names.
 const NAMED_PATHS: usize = 3;
+const NAMED_ASSERTIONS: usize = 10;
 
 pub struct HuntReport<'a> {
     pub scenario: &'a Scenario,
@@ -85,6 +86,11 @@ impl HuntReport<'_> {
         }
         lines.extend(self.scenario.spared_faults().into_iter().map(|sentence| ("spared", sentence)));
         lines.extend(self.unreached_in_words().map(|words| ("never reached", words)));
+
+        let unmet = Vec::from_iter(self.hunt.unmet_assertions().into_iter().map(|message| format!("\"{message}\"")));
+        if !unmet.is_empty() {
+            lines.push(("never met", partita_check::finding::Text::list(unmet, NAMED_ASSERTIONS).to_string()));
+        }
 
         if let Some(seed) = self.hunt.inconclusive_seed {
             lines.push(("inconclusive", format!("{inconclusive} of {}, such as seed {seed}", counted(runs, "run"))));

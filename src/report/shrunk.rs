@@ -92,11 +92,14 @@ fn may_lack_repairing_traffic(shrunk: &Shrunk) -> bool {
         && shrunk.run.resolved["final_reads"] != true
 }
 
-/// Returns the explanation of the check that decided the verdict of a run, after the steps of the run if there are few.
+/// Returns the explanation of the check that decided the verdict of a run, after the steps of the run if there are few. A run
+/// of real processes always has its faults, because it is costly to repeat.
 pub fn failed_story(run: &Run) -> String {
     let mut text = String::new();
     if steps(run, Vec::new()).len() <= FEW_STEPS {
         happened(&mut text, run);
+    } else if has_processes(run) {
+        list_last_faults(&mut text, run);
     }
     decided(&mut text, run);
     text

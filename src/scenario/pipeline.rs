@@ -16,7 +16,7 @@ pub(crate) mod upgrades;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Class, Phase};
+use partita_check::{Class, Phase, Verdict};
 use partita_host::{Ambient, End, Exchange, NodeId};
 use partita_kernel::Gather;
 
@@ -371,7 +371,11 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
     };
     let remarks = finished.simulation.take_remarks();
     let futile_segments = finished.simulation.take_futile_segments();
-    let processes = finished.processes.as_ref().map(|it| it.take_records()).unwrap_or_default();
+    let payloads = finished.simulation.take_payloads();
+    let mut processes = finished.processes.as_ref().map(|it| it.take_records()).unwrap_or_default();
+    if let (Some(machines), true, Verdict::Refuted(_)) = (&finished.processes, needs.data_folders, verdict) {
+        processes.data_folders = machines.archive_data_folders();
+    }
 
     let simulation = &finished.simulation;
     let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
@@ -427,6 +431,8 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
         untested_replicas,
         remarks,
         futile_segments,
+        payloads,
+        assertions: finished.aftermath.assertions,
         divergence: Default::default(),
         waiting_tasks,
         only_reorders_tasks: scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),

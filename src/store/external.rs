@@ -2,6 +2,8 @@
 //!
 //! Layers 0 to 6 start no process and read no file. They reach the tracer only through these two traits.
 
+pub mod commands;
+
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -9,8 +11,10 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use partita_host::{NodeId, Simulation};
+use partita_host::{NodeId, Request, Simulation};
 use partita_kernel::{Span, Time};
+
+use commands::{Assertion, CommandRun};
 
 /// The settings of one such service.
 pub trait ExternalService: Any + Debug + Send + Sync {
@@ -23,14 +27,29 @@ pub trait ExternalService: Any + Debug + Send + Sync {
     /// Returns the reason why the service cannot run the check of this name.
     fn refuses_script(&self, name: &str) -> Option<String>;
 
-    /// Returns the reason why the service cannot answer requests.
-    fn refuses_requests(&self) -> Option<String>;
+    /// Returns the reason why the service cannot answer a request.
+    fn refuses_request(&self, request: &Request) -> Option<String>;
+
+    /// Returns the names of the commands among which a request chooses. There are none if a `client` answers it.
+    fn commands_for(&self, request: &Request) -> Vec<&str>;
+
+    /// Returns the names of the executables in its folder `tests`.
+    fn commands(&self) -> &[String];
+
+    /// Returns the command that `test_passes` means by a name.
+    ///
+    /// # Errors
+    /// If there is no such command, or it could not be executed.
+    fn find_test(&self, name: &str) -> Result<&str, String>;
 }
 
 pub struct BootRequest<'a> {
     pub seed: u64,
     pub services: Vec<(&'a str, &'a dyn ExternalService)>,
     pub endpoints: Vec<&'a str>,
+    /// The services and the commands that have to pass at the end of the boot.
+    pub tests: Vec<(&'a str, &'a str)>,
+    pub reads_assertions: bool,
     pub cancelled: Option<&'static AtomicBool>,
 }
 
@@ -38,6 +57,23 @@ pub struct BootRequest<'a> {
 pub trait ExternalRun {
     /// Runs a check on each live replica. The simulation goes on meanwhile, so it must not be the one that is judged.
     fn run_script(&self, service: &str, name: &str, simulation: &mut Simulation) -> Vec<(NodeId, ScriptResult)>;
+
+    /// Starts a command on a machine that is up.
+    fn start_command(&self, node: NodeId, name: &str, simulation: &mut Simulation);
+
+    /// Returns the names of the commands that are running, each with the time at which it hangs.
+    fn running_commands(&self) -> Vec<(String, Time)>;
+
+    fn kill_commands(&self, simulation: &mut Simulation);
+
+    /// Returns the commands that have ended, in that order.
+    fn ended_commands(&self) -> Vec<CommandRun>;
+
+    /// Returns the assertions by their messages.
+    fn assertions(&self) -> BTreeMap<String, Assertion>;
+
+    /// Returns the last line that names an error, for each server that has logged one between two times.
+    fn logged_errors(&self, from: Time, until: Time) -> Vec<(NodeId, String)>;
 
     /// Returns the exits of servers since the boot, in the order of their times.
     fn exits(&self) -> Vec<ProcessExit>;
@@ -53,6 +89,9 @@ pub trait ExternalRun {
 
     /// Returns the crash points that a machine has reached since the boot, without the first ones.
     fn crash_points(&self, node: NodeId, skipped: usize) -> Vec<CrashPoint>;
+
+    /// Returns the name of each machine that has files in its data folder, with those files as a tar archive.
+    fn archive_data_folders(&self) -> Vec<(String, Vec<u8>)>;
 
     fn take_records(&self) -> ExternalRecords;
 }
@@ -102,6 +141,8 @@ pub struct ExternalRecords {
     /// The files of the host at which processes have looked, each with a hash of all that `stat` has told them.
     pub host_files: BTreeMap<String, u64>,
     pub system_calls: u64,
+    /// The archives of the data folders, if the run is refuted and its caller has asked for them.
+    pub data_folders: Vec<(String, Vec<u8>)>,
 }
 
 #[derive(Clone, Debug)]

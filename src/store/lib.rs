@@ -32,6 +32,7 @@ mod transactional;
 pub use declaration::Declaration;
 pub use external::{
     BootRequest, CrashPoint, ExternalRecords, ExternalRun, ExternalService, LoggedLine, ProcessExit, ScriptResult,
+    commands,
 };
 pub use fences::FenceRules;
 pub use grants::{GROUP_MEMBER, LEASE_HOLDER, show_group_member};

@@ -13,6 +13,10 @@ pub const DATA_FOLDER: &str = "/partita/data";
 /// The place at which machines see the folder of programs.
 pub const PROGRAMS_FOLDER: &str = "/partita/programs";
 
+/// The tracer passes on each write to this file, which is in a folder of its own. Processes report their assertions there.
+pub const REPORT_FILE: &str = "/partita/disk/output/sdk.jsonl";
+pub const REPORT_FOLDER: &str = "/partita/disk/output";
+
 pub type MachineId = u32;
 pub type JobId = u32;
 pub type FaultId = u64;
@@ -146,6 +150,14 @@ pub enum Input {
         job: JobId,
         bytes: Bytes,
     },
+    /// Sends SIGTERM to the first process of a job.
+    Terminate {
+        job: JobId,
+    },
+    /// Kills all processes of a job.
+    Kill {
+        job: JobId,
+    },
     Connected {
         stream: StreamId,
     },
@@ -222,6 +234,11 @@ pub enum Output {
     Printed {
         job: JobId,
         is_error: bool,
+        bytes: Bytes,
+    },
+    /// A process has written to [`REPORT_FILE`].
+    Reported {
+        process: i32,
         bytes: Bytes,
     },
     /// The first process of a job has ended.

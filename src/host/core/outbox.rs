@@ -155,6 +155,7 @@ impl Core {
                 (stable_hash(call), label)
             }
         };
+        self.keep_payload(packet.body);
         let about = (packet.to, packet.from, packet.number * 16 + cause.number(), payload);
         let name = fault.and_then(|fault| self.fault_names.get(&fault).filter(|_| label.is_some())).cloned();
         let label = || format!("{}\t{}", label.unwrap_or_default(), name.unwrap_or_default());

@@ -112,7 +112,12 @@ impl Simulation {
             service.crash(core, node);
         }
         self.core.moment = crash;
-        self.crash_disk(fault, node, settings.keeps, (CRASH_STREAM, self.core.parts[node.0 as usize].incarnation));
+
+        // The machine of a real server that is replaced does not lose its power, unless the fault says so.
+        let is_real = self.core.stack_of(node).is_some_and(|machine| machine.has_stopped().is_some());
+        let is_deployment = is_counted && is_real && settings.keeps == CrashKeeps::Independent;
+        let keeps = if is_deployment { CrashKeeps::Everything } else { settings.keeps };
+        self.crash_disk(fault, node, keeps, (CRASH_STREAM, self.core.parts[node.0 as usize].incarnation));
         if !settings.silent {
             self.core.return_messages_of(node);
         }

@@ -52,6 +52,12 @@ impl Simulation {
 
     /// Sets how far a rolling fault or the autoscaler has drained a replica; `None` returns the replica to service.
     pub fn set_departure(&mut self, fault: FaultId, node: NodeId, departure: Option<Departure>) {
+        // A real server decides for itself which connections it still accepts.
+        let closes = departure == Some(Departure::Closed);
+        if closes && self.core.stack_of(node).is_some_and(|machine| machine.request_stop(self.now())) {
+            return self.wake_sockets(node);
+        }
+
         let departures = &mut self.core.part(node).departures;
         departures.retain(|&(other, _)| other != fault);
         departures.extend(departure.map(|departure| (fault, departure)));
@@ -84,6 +90,10 @@ impl Simulation {
 
     /// Whether a replica has no work left, and no call of its own either, such as an acknowledgement or the commit of an offset.
     pub fn has_drained(&self, node: NodeId) -> bool {
+        if let Some(has_stopped) = self.core.stack_of(node).and_then(|machine| machine.has_stopped()) {
+            return has_stopped || !self.is_up(node);
+        }
+
         let has_calls = self.core.calls.ends().any(|(_, caller, _)| caller == node);
         !self.is_up(node)
             || !has_calls

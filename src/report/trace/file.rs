@@ -12,6 +12,7 @@ use partita_load::{Operation, Outcome};
 use partita_scenario::{Run, SIMULATION_REVISION, TraceWindow};
 
 use super::super::json::{digest, integer};
+use super::payloads::StoredPayload;
 use super::stored_spans::StoredSpan;
 
 /// The names and descriptions that a trace's records refer to by number.
@@ -35,6 +36,8 @@ pub(super) struct TraceHeader {
     pub(super) operations: Vec<TraceOperation>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) truncated: Option<Truncation>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) payloads: Vec<StoredPayload>,
 }
 
 /// The mark of a trace that has only a window of its run.
@@ -107,6 +110,7 @@ impl TraceHeader {
             zones: run.homes.iter().map(|home| home.zone.clone()).collect(),
             faults: faults(run),
             operations: operations(run),
+            payloads: run.payloads.iter().map(StoredPayload::of).collect(),
             truncated: run.trace_window.map(|window| Truncation {
                 from_ns: window.from.as_nanos(),
                 until_ns: window.until.map(Time::as_nanos),

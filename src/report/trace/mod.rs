@@ -17,6 +17,7 @@ mod jsonl;
 mod legs;
 mod otlp;
 mod outline;
+mod payloads;
 mod reading;
 mod select;
 mod shiviz;

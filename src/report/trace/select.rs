@@ -1,6 +1,6 @@
 //! Filters for the events of a trace.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::Tag;
 use partita_kernel::{Gather, Time};
@@ -23,6 +23,8 @@ pub struct Selection {
     pub until: Option<Time>,
     /// Ids of operations, whose calls and their effects are selected. The id of a service's call stands for its operation.
     pub operations: Vec<String>,
+    /// A text in the words of the event, or anywhere in its segment.
+    pub text: Option<String>,
 }
 
 impl Selection {
@@ -43,8 +45,18 @@ impl Selection {
     pub fn lines(&self, file: &TraceFile) -> String {
         let reading = TraceReading::new(file);
         let width = file.len().to_string().len();
-        let line = |number| format!("{number:>width$}  {:<14} {}\n", reading.time(number), file.words(number));
-        self.of(&reading).into_iter().map(line).collect()
+        let segments = self.matching_segments(file);
+
+        let mut lines = String::new();
+        for number in self.of(&reading) {
+            lines += &format!("{number:>width$}  {:<14} {}\n", reading.time(number), file.words(number));
+            lines.extend(segments.get(&number).map(|bytes| format!("{:width$}  {:<14} | {bytes}\n", "", "")));
+        }
+        lines
+    }
+
+    fn matching_segments(&self, file: &TraceFile) -> BTreeMap<usize, String> {
+        self.text.as_ref().map(|text| file.segments_with(text)).unwrap_or_default()
     }
 
     /// The selected events by number.
@@ -52,6 +64,7 @@ impl Selection {
         let file = reading.file;
         let window = Window { from: self.from, until: self.until };
         let of_operations = (!self.operations.is_empty()).then(|| self.records_of_operations(reading));
+        let segments = self.matching_segments(file);
         let is_wanted = |&number: &usize| {
             let record = reading.record(number);
             let fact = &record.fact;
@@ -67,6 +80,10 @@ impl Selection {
                 && (self.nodes.is_empty() || self.nodes.iter().any(named))
                 && (self.kinds.is_empty() || self.kinds.iter().any(is_kind))
                 && of_operations.as_ref().is_none_or(|records| records.contains(&number))
+                && self
+                    .text
+                    .as_ref()
+                    .is_none_or(|text| segments.contains_key(&number) || file.words(number).contains(text))
         };
         (0..file.len()).filter(is_wanted).collect()
     }

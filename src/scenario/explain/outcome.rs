@@ -7,14 +7,16 @@ use partita_check::finding::Finding;
 use partita_check::{Figure, Metrics, Phase, Traffic, Verdict, Windows};
 use partita_fault::{FaultReport, Stage};
 use partita_host::{
-    Census, End, Exchange, FutileSegment, NodeId, Point, Remark, ReplicaLoad, SentMessage, SpanTrees,
+    Census, End, Exchange, FutileSegment, NodeId, Point, Remark, ReplicaLoad, SentMessage, SpanTrees, TracedPayload,
 };
 use partita_kernel::{Digest, Span, Time, Trace};
 use partita_load::{History, Operation, Recording};
 use partita_store::ExternalRecords;
+use partita_store::commands::Assertion;
 use serde_json::Value;
 
 use crate::explain::findings::Check;
+use crate::judge::test_commands::UNEXPLAINED_FAILURE;
 use crate::model::scenario::Home;
 use crate::observe::coverage::Covered;
 use crate::observe::endpoints::CallEndpoints;
@@ -148,6 +150,10 @@ pub struct Run {
     pub remarks: Vec<Remark>,
     /// The segments that have brought their processes nothing, by their records.
     pub futile_segments: BTreeMap<usize, FutileSegment>,
+    /// The bytes of the segments in the trace, in the order of their records.
+    pub payloads: Vec<TracedPayload>,
+    /// The assertions that real processes have reported, by their messages.
+    pub assertions: BTreeMap<String, Assertion>,
     /// The likely causes, if another run of the same seed has differed.
     pub divergence: DivergenceClues,
     /// The unfinished tasks of each async node at the end, if the run kept its trace.
@@ -227,6 +233,11 @@ impl Run {
     /// Returns the checks that left out something that could have changed their verdicts.
     pub fn checks_with_decisive_omissions(&self) -> impl Iterator<Item = &Check> {
         self.checks.iter().filter(|check| check.finding.not_judged.iter().any(|part| part.could_change_verdict))
+    }
+
+    /// Whether a command has failed, although perhaps by its own fault. The run is inconclusive then, and so is a search with it.
+    pub fn has_unexplained_failure(&self) -> bool {
+        self.checks.iter().any(|check| check.anomaly.as_deref() == Some(UNEXPLAINED_FAILURE))
     }
 
     /// Adds a note on a record that was too large to keep.

@@ -1,4 +1,4 @@
-//! The notes on real processes: their exits, and the waits that a pass has needed.
+//! The notes on real processes: their exits and errors, and the waits that a pass has needed.
 
 use std::collections::BTreeMap;
 
@@ -7,6 +7,8 @@ use partita_check::{Expectation, Verdict, counted};
 
 use crate::explain::findings::Check;
 use crate::explain::words::names::rounded_instant;
+use crate::judge::test_commands::commands_of_load;
+use crate::observe::aftermath::RepeatedTest;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 use crate::run::ending::Moment;
@@ -19,6 +21,8 @@ pub(crate) fn process_notes(
 ) -> Vec<String> {
     let mut notes = exit_notes(run);
     notes.extend(late_script_notes(run));
+    notes.extend(run.aftermath.tests.iter().filter_map(|test| passed_test_note(run, test)));
+    notes.extend(unmet_assertions_note(run));
     notes.extend(services.iter().filter_map(divergence_note));
 
     let has_no_duplicate = checks.iter().any(|it| it.finding.check == "doubled" && it.verdict == Verdict::Holds);
@@ -72,6 +76,37 @@ fn late_script_notes(run: &FinishedRun<'_>) -> impl Iterator<Item = String> {
             script.name,
             script.waited.whole_seconds()
         ))
+    })
+}
+
+/// Counts the failures that a test has had on its way to a pass.
+fn passed_test_note(run: &FinishedRun<'_>, test: &RepeatedTest) -> Option<String> {
+    let of_load = commands_of_load(run, test);
+    let failures = of_load.iter().filter(|it| !it.has_passed()).count();
+    if !test.has_passed() || failures == 0 {
+        return None;
+    }
+
+    let unprovoked = of_load.iter().find(|it| !it.has_passed() && run.is_before_faults(it.ended));
+    let verdict = match unprovoked {
+        Some(first) => format!("One failed before any fault, at {}. {}", rounded_instant(first.ended), first.output),
+        None => "A test may fail under a fault, so that refutes nothing.".to_owned(),
+    };
+    Some(format!(
+        "As the load, {failures} of {} of \"{}\" failed. {verdict}",
+        counted(of_load.len(), "command"),
+        test.service
+    ))
+}
+
+fn unmet_assertions_note(run: &FinishedRun<'_>) -> Option<String> {
+    let unmet = run.aftermath.assertions.iter().filter(|(_, it)| it.is_goal && !it.is_met);
+    let messages = Vec::from_iter(unmet.map(|(message, _)| format!("\"{message}\"")));
+    (!messages.is_empty()).then(|| {
+        format!(
+            "Not judged, because this run never reached them or never made them true: {}.",
+            Text::list(messages, 3)
+        )
     })
 }
 

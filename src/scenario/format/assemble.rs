@@ -22,7 +22,7 @@ use crate::lint::flow::Flow;
 use crate::lint::operations::{check_comparisons, check_requests};
 use crate::lint::{processes, shards, unstated, warnings};
 use crate::model::client::WrittenClient;
-use crate::model::descriptor::{JudgedBy, is_of_final_state};
+use crate::model::descriptor::is_of_final_state;
 use crate::model::holders::holders;
 use crate::model::registry::Registry;
 use crate::model::revision::stamp;
@@ -229,7 +229,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
 
         // A read may repair the damage that a script is meant to find. But without it, a write that is only slow would count as lost.
         let clauses = scenario.hypothesis.clauses();
-        let has_scripts = clauses.iter().any(|it| matches!(it.what.judged_by, JudgedBy::Script(_)));
+        let has_scripts = clauses.iter().any(|it| it.what.judged_by.is_final_script());
         let needs_reads = clauses.iter().any(|it| it.expectation().is_some_and(is_of_final_state));
         if written.final_reads.is_none() && (needs_reads || !has_scripts) {
             let is_own_store =

@@ -4,6 +4,7 @@
 //! one.
 
 use partita_kernel::Span;
+use partita_store::commands::LEAST_PATIENCE;
 
 use crate::format::clients::USUAL_TIMEOUT;
 use crate::format::guards::{LONGEST_DEFAULT_TIMEOUT, time_for_guards};
@@ -19,7 +20,13 @@ pub(super) fn raise_defaults(scenario: &mut Scenario) {
         if scenario.clients[index].written.has_written_timeout {
             continue;
         }
-        let stated = stated_time(scenario, scenario.clients[index].service, &mut known);
+
+        // A suite of tests takes longer than a request.
+        let stated = if scenario.commands_of(&scenario.clients[index]).is_empty() {
+            stated_time(scenario, scenario.clients[index].service, &mut known)
+        } else {
+            LEAST_PATIENCE - USUAL_TIMEOUT
+        };
         if stated < USUAL_TIMEOUT {
             continue;
         }

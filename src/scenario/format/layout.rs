@@ -142,6 +142,11 @@ impl Layout {
         versions.is_some_and(|versions| versions[0].declaration().scales)
     }
 
+    pub(crate) fn has_real_processes(&self, node: NodeId) -> bool {
+        let versions = self.service_of(node).and_then(|service| self.settings.get(&service));
+        versions.is_some_and(|versions| versions[0].declaration().external().is_some())
+    }
+
     /// Returns the replicas of a service that only rollouts start.
     pub(crate) fn spares_of(&self, service: &str) -> Vec<NodeId> {
         let end = self.services[service].end;

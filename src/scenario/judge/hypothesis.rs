@@ -7,13 +7,16 @@ use partita_load::History;
 
 use crate::judge::age::judge_against_store;
 use crate::judge::agreement::Comparison;
+use crate::judge::assertions::judge_assertions;
 use crate::judge::deadlines::{in_each_window, with_missed_deadline};
 use crate::judge::later_evidence::unfollowed_faults;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
 use crate::judge::scripts::judge_script;
 use crate::judge::served::{Demand, demand_of};
+use crate::judge::server_errors::with_server_errors;
 use crate::judge::stuck_calls::account_for_stuck_calls;
+use crate::judge::test_commands::judge_test;
 use crate::judge::unfinished_work::account_for_unfinished_work;
 use crate::judge::{accounts, completeness, exits, observations};
 use crate::model::descriptor::JudgedBy;
@@ -58,6 +61,8 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
                 judged.push(Comparison::new(run, clause, comparison).judge(clause));
             }
             JudgedBy::Script(name) => judged.push(judge_script(run, clause, &name.value).into()),
+            JudgedBy::Test(_) => judged.push(judge_test(run, clause).into()),
+            JudgedBy::Assertions => judged.push(judge_assertions(run, clause).into()),
             JudgedBy::Exits(limit) => judged.push(exits::judge_exits(run, clause, limit.value).into()),
             JudgedBy::Observations(judge) => judged
                 .push(in_each_window(run, clause, |windows| observations::assess(run, clause, &**judge, windows))),
@@ -175,6 +180,8 @@ fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clau
         let probes = matches!(expectation, Expectation::Liveness { .. }).then_some(Lead::StuckProbes);
         (finding, probes.or_else(|| symptom(expectation).map(|symptom| Lead::Requests(callers, symptom))))
     };
+    let finding = with_server_errors(run, finding);
+
     // Failures also have a cause if they make a check inconclusive, as those before the first fault do.
     let has_failures = finding.verdict != Verdict::Holds && finding.witness.failures_due.is_some();
     let lead = lead.filter(|_| finding.is_refuted() || has_failures);

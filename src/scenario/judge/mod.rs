@@ -3,6 +3,7 @@
 pub(crate) mod accounts;
 pub(crate) mod age;
 pub(crate) mod agreement;
+mod assertions;
 pub(crate) mod compensated_reads;
 pub(crate) mod completeness;
 mod deadlines;
@@ -21,11 +22,13 @@ pub(crate) mod observations;
 pub(crate) mod open_questions;
 pub(crate) mod scripts;
 pub(crate) mod served;
+mod server_errors;
 pub(crate) mod service;
 mod stale_copies;
 pub(crate) mod stalls;
 pub(crate) mod stuck_calls;
 pub(crate) mod tally;
+pub(crate) mod test_commands;
 pub(crate) mod unfinished_work;
 
 use partita_check::{Phase, Windows};

@@ -34,8 +34,9 @@ pub(crate) fn check_services<'n>(
             problems.add(Problem::new(&name.place, says).help("remove that setting"));
         }
 
-        let is_called = scenario.clients.iter().any(|client| scenario.services[client.service].name == service.name);
-        if is_called && let Some(reason) = external.refuses_requests() {
+        let callers = scenario.clients.iter().filter(|client| scenario.services[client.service].name == service.name);
+        let mut operations = callers.flat_map(|client| client.examples());
+        if let Some(reason) = operations.find_map(|operation| external.refuses_request(&operation.request)) {
             problems.add(Problem::new(&name.place, reason));
         }
     }
@@ -57,7 +58,7 @@ fn modelled_setting(service: &ServiceSpec) -> Option<&'static str> {
     }
 }
 
-/// Checks that each expectation about processes names such a service, and that this has the check of a `script`.
+/// Checks that each expectation about processes names such a service, and that this has the script that it needs.
 pub(crate) fn check_scripts(scenario: &Scenario, problems: &mut Problems) {
     for clause in scenario.hypothesis.clauses() {
         let service =
@@ -67,6 +68,8 @@ pub(crate) fn check_scripts(scenario: &Scenario, problems: &mut Problems) {
         let (place, refusal) = match (&clause.what.judged_by, external) {
             (JudgedBy::Script(script), Some(external)) => (&script.place, external.refuses_script(&script.value)),
             (JudgedBy::Script(script), None) => (&script.place, Some(lack_of_processes("a script"))),
+            (JudgedBy::Test(name), Some(external)) => (&name.place, external.find_test(&name.value).err()),
+            (JudgedBy::Test(name), None) => (&name.place, Some(lack_of_processes("\"test_passes\""))),
             (JudgedBy::Exits(limit), None) => (&limit.place, Some(lack_of_processes("\"exits\""))),
             _ => continue,
         };

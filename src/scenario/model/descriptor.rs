@@ -160,6 +160,10 @@ pub(crate) enum JudgedBy {
     Script(Spanned<String>),
     /// The exits of a service's real processes, with their largest number.
     Exits(Spanned<u64>),
+    /// The exit codes of the command of this name, before and after the faults.
+    Test(Spanned<String>),
+    /// The assertions that real processes report, and the exit codes of their test templates.
+    Assertions,
 }
 
 /// An expectation that compares stores.
@@ -237,11 +241,17 @@ fn depends_on_load(expectation: &Expectation) -> bool {
 }
 
 impl JudgedBy {
+    /// Whether the user's own code looks at the system after the faults. It sees only the damage that nothing has repaired by then.
+    pub(crate) const fn is_final_script(&self) -> bool {
+        matches!(self, Self::Script(_) | Self::Test(_))
+    }
+
     pub(crate) const fn may_read_epilogue(&self) -> bool {
         match self {
             Self::EachService(expectation) => reads_epilogue(expectation),
             // The observations include the figure `lost_writes`.
-            Self::Stores(_) | Self::Observations(_) | Self::AgainstStore(..) | Self::Script(_) => true,
+            Self::Stores(_) | Self::Observations(_) | Self::AgainstStore(..) => true,
+            Self::Script(_) | Self::Test(_) | Self::Assertions => true,
             Self::Exits(_) => false,
             Self::Callers(expectation) => {
                 matches!(
@@ -257,7 +267,8 @@ impl fmt::Debug for JudgedBy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::EachService(it) | Self::AgainstStore(it, _) | Self::Callers(it) => it.fmt(f),
-            Self::Script(name) => name.fmt(f),
+            Self::Script(name) | Self::Test(name) => name.fmt(f),
+            Self::Assertions => f.write_str("assertions"),
             Self::Exits(limit) => write!(f, "at most {} exits", limit.value),
             Self::Stores(comparison) => comparison.fmt(f),
             Self::Observations(judge) => f.write_str(&judge.expected()),

@@ -58,7 +58,8 @@ impl Clause {
     pub(crate) const fn expectation(&self) -> Option<&Expectation> {
         match &self.what.judged_by {
             JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) | JudgedBy::Callers(it) => Some(it),
-            JudgedBy::Observations(_) | JudgedBy::Stores(_) | JudgedBy::Script(_) | JudgedBy::Exits(_) => None,
+            JudgedBy::Observations(_) | JudgedBy::Stores(_) => None,
+            JudgedBy::Script(_) | JudgedBy::Exits(_) | JudgedBy::Test(_) | JudgedBy::Assertions => None,
         }
     }
 

@@ -3,8 +3,11 @@
 use partita_fault::{Effect, NodeEffect, Selector, Which};
 use partita_host::{CrashKeeps, DiskFault};
 use partita_store::ExternalService;
+use partita_store::commands::CommandKind;
 
-use crate::model::scenario::Scenario;
+use crate::model::descriptor::JudgedBy;
+use crate::model::hypothesis::Clause;
+use crate::model::scenario::{ClientSpec, Scenario};
 use crate::reader::problem::quoted;
 
 const UNCHANGED_SPEED_PPB: u64 = 1_000_000_000;
@@ -23,6 +26,35 @@ impl Scenario {
     /// Whether its real processes get a long wait for their slow work, because no `settle` is a deadline.
     pub fn waits_for_processes(&self) -> bool {
         self.has_processes() && !self.settle_is_deadline()
+    }
+
+    pub(crate) fn reads_assertions(&self) -> bool {
+        self.hypothesis.clauses().iter().any(|clause| matches!(clause.what.judged_by, JudgedBy::Assertions))
+    }
+
+    /// Returns the service and the command of an expectation `test_passes`.
+    pub(crate) fn test_of(&self, clause: &Clause) -> Option<(&str, &str)> {
+        let (JudgedBy::Test(name), Some(subject)) = (&clause.what.judged_by, &clause.subject) else { return None };
+        let (service, external) = self.external_services().find(|&(service, _)| service == subject.value)?;
+        Some((service, external.find_test(&name.value).ok()?))
+    }
+
+    /// Returns the service and the command of each such expectation, without repeats.
+    pub(crate) fn tests(&self) -> Vec<(&str, &str)> {
+        let mut tests = Vec::new();
+        for test in self.hypothesis.clauses().iter().filter_map(|clause| self.test_of(clause)) {
+            if !tests.contains(&test) {
+                tests.push(test);
+            }
+        }
+        tests
+    }
+
+    /// Returns the kinds of the commands that the operations of a client may start.
+    pub(crate) fn commands_of(&self, client: &ClientSpec) -> Vec<CommandKind> {
+        let Some(external) = self.services[client.service].what.declaration().external() else { return Vec::new() };
+        let examples = client.examples();
+        examples.iter().flat_map(|it| external.commands_for(&it.request)).map(CommandKind::of).collect()
     }
 
     /// Returns the reason why a fault cannot apply to the processes that it may hit.

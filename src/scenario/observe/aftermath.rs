@@ -1,7 +1,10 @@
-//! The facts about real processes that no operation shows: their exits, and the output of their checks.
+//! The facts about real processes that no operation shows: their exits, their assertions, and the results of their checks and tests.
+
+use std::collections::BTreeMap;
 
 use partita_host::{End, NodeId};
 use partita_kernel::{Span, Time};
+use partita_store::commands::{Assertion, CommandRun};
 use partita_store::{ProcessExit, ScriptResult};
 
 #[derive(Default)]
@@ -10,6 +13,10 @@ pub(crate) struct Aftermath {
     pub(crate) exits: Vec<ProcessExit>,
     pub(crate) crash_loops: Vec<CrashLoop>,
     pub(crate) scripts: Vec<RepeatedScript>,
+    pub(crate) tests: Vec<RepeatedTest>,
+    /// The commands of the boot and of the load, and the last one of a test template.
+    pub(crate) commands: Vec<CommandRun>,
+    pub(crate) assertions: BTreeMap<String, Assertion>,
     /// The reason why the wait for servers or checks could not go on.
     pub(crate) ended_early: Option<End>,
 }
@@ -19,6 +26,24 @@ pub(crate) struct CrashLoop {
     pub(crate) node: NodeId,
     pub(crate) since: Time,
     pub(crate) until: Time,
+}
+
+/// The tries of a test after the faults.
+pub(crate) struct RepeatedTest {
+    pub(crate) service: String,
+    pub(crate) name: String,
+    pub(crate) tries: Vec<CommandRun>,
+    /// The errors that servers have logged during the last of them.
+    pub(crate) errors: Vec<(NodeId, String)>,
+    /// If it has never passed, the servers that were then restarted, and whether it has passed after that.
+    pub(crate) restarted: Vec<NodeId>,
+    pub(crate) passes_after_restart: bool,
+}
+
+impl RepeatedTest {
+    pub(crate) fn has_passed(&self) -> bool {
+        self.tries.last().is_some_and(CommandRun::has_passed)
+    }
 }
 
 /// The results of one check on the replicas of a service.

@@ -43,7 +43,11 @@ impl FinishedRun<'_> {
 
     /// Whether an exit is an error before any fault. A correct server may exit when it loses a dependency, or to be recycled.
     pub(crate) fn is_unprovoked(&self, exit: &ProcessExit) -> bool {
+        exit.is_error && self.is_before_faults(exit.at)
+    }
+
+    pub(crate) fn is_before_faults(&self, at: Time) -> bool {
         let mut starts = self.unmuted_faults().filter(|fault| fault.started).filter_map(|fault| fault.start);
-        exit.is_error && starts.all(|start| exit.at < start)
+        starts.all(|start| at < start)
     }
 }

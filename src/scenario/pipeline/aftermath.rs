@@ -2,6 +2,8 @@
 //!
 //! These take place in a continuation of the run, so that they change none of its figures.
 
+mod commands;
+
 use partita_host::{End, NodeId, Simulation, Step, class};
 use partita_kernel::{Span, Time};
 use partita_store::{ExternalRun, ProcessExit, ScriptResult};
@@ -41,6 +43,8 @@ pub(super) fn follow_processes(run: &mut FinishedRun<'_>) {
     let scripts = wanted_scripts(run.scenario);
     let exits = processes.exits();
     let is_needed = !scripts.is_empty()
+        || !run.scenario.tests().is_empty()
+        || run.scenario.reads_assertions()
         || !servers_that_have_to_return(run, &exits).is_empty()
         || may_exceed_exits(run, &exits) && run.keeps_watch_at(run.latest_simulation().now());
 
@@ -50,16 +54,17 @@ pub(super) fn follow_processes(run: &mut FinishedRun<'_>) {
         Some(epilogue) => Some(&mut epilogue.simulation),
         None => Some(&mut run.simulation),
     };
-    if let Some(simulation) = latest.map(|latest| latest.split_off_epilogue(u64::MAX)) {
-        let mut continuation = Continuation { run, processes: &*processes, simulation, ended_early: None };
-
-        // A written `settle` is the time of the checks, so they come first.
-        let scripts = continuation.repeat_scripts(scripts);
-        continuation.watch_for_exits();
-        let crash_loops = continuation.await_servers();
-        run.aftermath = Aftermath { scripts, crash_loops, exits: Vec::new(), ended_early: continuation.ended_early };
-    }
-    run.aftermath.exits = processes.exits();
+    run.aftermath = match latest.map(|latest| latest.split_off_epilogue(u64::MAX)) {
+        Some(simulation) => {
+            Continuation { run, processes: &*processes, simulation, ended_early: None }.follow(scripts)
+        }
+        None => Aftermath {
+            exits,
+            commands: processes.ended_commands(),
+            assertions: processes.assertions(),
+            ..Aftermath::default()
+        },
+    };
 }
 
 /// Whether an expectation `exits` still holds, so that a further exit could refute it.
@@ -87,6 +92,27 @@ fn servers_that_have_to_return(run: &FinishedRun<'_>, exits: &[ProcessExit]) -> 
 }
 
 impl<'a> Continuation<'a> {
+    fn follow(mut self, wanted_scripts: Vec<(String, String)>) -> Aftermath {
+        self.finish_running_commands();
+        let mut commands = self.processes.ended_commands();
+
+        // A written `settle` is the time of the checks, so they come first.
+        let scripts = self.repeat_scripts(wanted_scripts);
+        let mut tests = self.repeat_tests();
+        commands.extend(self.conclude_assertions(&commands));
+        self.watch_for_exits();
+        let crash_loops = self.await_servers();
+
+        // The restarts are Partita's own experiment, so nothing that follows them counts against the system.
+        let exits = self.processes.exits();
+        let assertions = self.processes.assertions();
+        let ended_early = self.ended_early.clone();
+        self.try_restart(&mut tests);
+
+        let ended_early = ended_early.or(self.ended_early.filter(|end| *end == End::Cancelled));
+        Aftermath { exits, crash_loops, scripts, tests, commands, assertions, ended_early }
+    }
+
     fn new_rounds(&self) -> Rounds<'a> {
         Rounds::new(self.run.scenario, Some(self.processes), self.simulation.now())
     }

@@ -124,6 +124,7 @@ impl RecordedWindow {
         run.traffic = gauges.is_some().then_some(Traffic { delivered, dropped });
 
         run.trace.replace_records(trace);
+        run.payloads.clear();
         run.gauges = gauges.unwrap_or_default();
         run.note_missing_record(note);
     }

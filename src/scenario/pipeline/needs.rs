@@ -27,6 +27,8 @@ pub struct Needs<'a> {
     pub export: bool,
     /// The start of the excerpt, if the whole trace is too large. By default it is shortly before the first violation.
     pub from: Option<Time>,
+    /// Whether a refuted run has the data folders of its real processes.
+    pub data_folders: bool,
     /// Whether the operations will be written as a script.
     pub script: bool,
     /// The width of the buckets, if the run is to have the series of all replicas up to the end of the load.
@@ -56,6 +58,7 @@ impl Needs<'_> {
         page: false,
         export: false,
         from: None,
+        data_folders: false,
         script: false,
         series: None,
         requires_records: false,

@@ -56,6 +56,21 @@ impl LifeCycles {
         Self(life_cycles)
     }
 
+    /// Prepares a service for a fault with `drain` that is added during the run.
+    pub(crate) fn expect_drain(
+        &mut self,
+        scenario: &Scenario,
+        service: usize,
+        grace: Span,
+        simulation: &mut Simulation,
+    ) {
+        if self.0.iter().all(|life_cycle| life_cycle.service != service) {
+            let replicas = ReplicaSet::new(&scenario.services[service], simulation);
+            let longest_grace = Some(grace);
+            self.0.push(LifeCycle { service, replicas, scaler: None, prober: None, is_drained: true, longest_grace });
+        }
+    }
+
     /// Performs the replica transitions and scaling decisions that are due.
     pub(crate) fn scale(&mut self, scenario: &Scenario, simulation: &mut Simulation) {
         for LifeCycle { replicas, scaler, prober, .. } in &mut self.0 {

@@ -19,6 +19,8 @@ impl Scenario {
             seed,
             services: self.external_services().collect(),
             endpoints: self.endpoint_names().collect(),
+            tests: self.tests(),
+            reads_assertions: self.reads_assertions(),
             cancelled: self.context.cancelled,
         };
         first.boot(&request, simulation).map(Some).map_err(RunError::Processes)

@@ -16,7 +16,7 @@ use crate::disk::{Change, Inode};
 use crate::failure::{Errno, Result, Unsupported, error_result, fail, forwarded, refuse};
 use crate::machine::Machine;
 use crate::machine::crash_points::name_of_open_file;
-use crate::protocol::DiskCall;
+use crate::protocol::{DiskCall, Output, REPORT_FILE};
 use crate::sandbox::root::DISK_MEBIBYTES;
 use crate::sys::path_of;
 
@@ -26,6 +26,16 @@ pub(super) const fn unless_disk_is_full(result: i64) -> Result<i64> {
         return refuse(Unsupported::FullDisk { mebibytes: DISK_MEBIBYTES });
     }
     Ok(result)
+}
+
+/// Returns the bytes that a call has just written into a file.
+fn written_bytes(call: &Call, file: &Descriptor, offset: u64, length: usize) -> Result<Vec<u8>> {
+    if call.number != Sysno::sendfile {
+        return call.tracee.gather(&call.buffers()?, length);
+    }
+    let mut bytes = vec![0; length];
+    File::open(path_of(&file.copy))?.read_exact_at(&mut bytes, offset)?;
+    Ok(bytes)
 }
 
 impl Machine {
@@ -144,16 +154,16 @@ impl Machine {
         }
         if !self.is_on_disk(file) {
             self.note_modified(&file.metadata);
+
+            // Each process may truncate that file, so its content at any later time would lack lines.
+            if fs::read_link(path_of(&file.copy))? == Path::new(REPORT_FILE) {
+                let bytes = written_bytes(call, file, offset, result as usize)?;
+                self.outputs.push(Output::Reported { process: call.process, bytes: bytes.into() });
+            }
             return Ok(Outcome::Answer(result));
         }
 
-        let bytes = if call.number == Sysno::sendfile {
-            let mut bytes = vec![0; result as usize];
-            File::open(path_of(&file.copy))?.read_exact_at(&mut bytes, offset)?;
-            bytes
-        } else {
-            call.tracee.gather(&call.buffers()?, result as usize)?
-        };
+        let bytes = written_bytes(call, file, offset, result as usize)?;
         self.note_change(call, file, Change::Write { offset, bytes });
 
         if flags & libc::O_DIRECT != 0 {

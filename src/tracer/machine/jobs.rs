@@ -1,4 +1,4 @@
-//! Jobs: their start, and their standard streams.
+//! Jobs: their start and end, and their standard streams.
 
 use std::io::{self, PipeReader, PipeWriter, Read, Write};
 use std::os::fd::AsFd;
@@ -11,8 +11,8 @@ use crate::calls::scheduling::Scheduling;
 use crate::failure::{Errno, Failure, Result};
 use crate::protocol::{Exit, JobId, Output};
 use crate::sandbox::launch::{Launched, launch};
-use crate::sys::Pid;
 use crate::sys::tracee::{Tracee, Until};
+use crate::sys::{self, Pid};
 
 #[derive(Debug)]
 pub struct Job {
@@ -61,6 +61,24 @@ impl Machine {
             tracee.resume(Until::NextEvent, 0)?;
         }
         Ok(())
+    }
+
+    pub(super) fn terminate_job(&mut self, id: JobId) -> Result<()> {
+        const TRACER: Pid = 1;
+        let Some(process) = self.jobs.get(&id).map(|job| job.first_process) else { return Ok(()) };
+        if !self.processes.contains_key(&process) {
+            return Ok(());
+        }
+
+        sys::send_signal(process, libc::SIGTERM)?;
+        self.note_sent_signal(TRACER, process, None, libc::SIGTERM)
+    }
+
+    pub(super) fn kill_job(&mut self, id: JobId) -> Result<()> {
+        for (&process, _) in self.processes.iter().filter(|(_, process)| process.job == id) {
+            sys::send_signal(process, libc::SIGKILL)?;
+        }
+        self.note_kill()
     }
 
     pub(super) fn feed_job(&mut self, id: JobId, bytes: &[u8]) -> Result<()> {

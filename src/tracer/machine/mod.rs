@@ -209,6 +209,8 @@ impl Machine {
                 self.start_job(job, &executable, &environment, has_input)
             }
             Input::StandardInput { job, bytes } => self.feed_job(job, &bytes),
+            Input::Terminate { job } => self.terminate_job(job),
+            Input::Kill { job } => self.kill_job(job),
             Input::Connected { stream } => self.finish_handshake(stream),
             Input::Incoming { stream, listener, local, peer } => {
                 self.receive_connection(listener, WaitingConnection { stream, local, peer });

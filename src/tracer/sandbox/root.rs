@@ -15,7 +15,7 @@ use nix::sys::stat::{Mode, umask};
 use nix::unistd::{chdir, pivot_root, sethostname};
 
 use super::{Sandbox, USER_ID, VOLATILE_FOLDERS, missing_permission};
-use crate::protocol::{DATA_FOLDER, PROGRAMS_FOLDER};
+use crate::protocol::{DATA_FOLDER, PROGRAMS_FOLDER, REPORT_FOLDER};
 use crate::sys;
 
 /// The size of each machine's data folder, and that of its temporary folders together.
@@ -83,6 +83,7 @@ impl Root {
                 bind(&disk.join(folder), place.as_ref())?;
             }
         }
+        fs::create_dir(REPORT_FOLDER)?;
         fs::write(disk.join("hostname"), format!("{name}\n"))?;
         bind(&disk.join("hostname"), "/etc/hostname".as_ref())?;
 

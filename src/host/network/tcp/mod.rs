@@ -7,6 +7,7 @@
 
 mod holding;
 mod keepalive;
+mod payloads;
 mod reconnection;
 mod resending;
 mod segment;
@@ -21,6 +22,7 @@ use crate::NodeId;
 use crate::core::Core;
 pub use keepalive::Keepalive;
 use keepalive::PingedConnection;
+pub use payloads::TracedPayload;
 use reconnection::Reconnection;
 pub use segment::{FirstWindow, FutileSegment, Payload, Receipt, Segment, SegmentContent};
 pub use stacks::TcpStack;

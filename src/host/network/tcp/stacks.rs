@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use partita_kernel::{EventId, Span, Time, stable_hash};
 
+use super::payloads::Payloads;
 use super::segment::{FirstWindow, FutileSegment, Segment, SegmentContent};
 use crate::calls::call_packet::CallPacket;
 use crate::core::{Core, NO_RECORD};
@@ -48,6 +49,16 @@ pub trait TcpStack: Any + Debug + Send + Sync {
         false
     }
 
+    /// Asks the real server of the machine to stop, if it has one. Returns whether it has.
+    fn request_stop(&self, _now: Time) -> bool {
+        false
+    }
+
+    /// Returns whether the real server has stopped since that request; `None` if the machine has no real server.
+    fn has_stopped(&self) -> Option<bool> {
+        None
+    }
+
     /// Applies a crash to the real files of the machine, if it has any. They take the place of the node's modelled disk.
     fn crash_files(&self, _: CrashKeeps, _seed: u64, _now: Time) -> Option<CrashLoss> {
         None
@@ -66,6 +77,7 @@ pub(super) struct Stacks {
     stand_ins: BTreeSet<(NodeId, NodeId)>,
     /// The futile segments by the records of their arrivals, if the run keeps its trace.
     futile: BTreeMap<usize, FutileSegment>,
+    pub(super) payloads: Payloads,
 }
 
 #[derive(Clone, Debug)]
@@ -265,6 +277,7 @@ impl Simulation {
         {
             core.tcp.stacks.futile.insert(record, futility);
         }
+        core.keep_payload_of(&segment);
         core.record(Tag::Deliver, (to, from, packet.number, stable_hash(&segment)), packet.cause, || segment.label());
         if core.lookouts.are_for_messages() && core.lookouts.are_for_kind(segment.kind()) {
             core.show(to, SeenSign::Message(segment.kind()));

@@ -15,6 +15,8 @@ pub(super) enum Attack {
     Kill,
     /// They stay dead until the drivers of its callers may have given up.
     LongKill,
+    /// A replica gets SIGTERM, and is restarted once it has stopped.
+    Deployment,
     /// Callers lose the answers to requests that have taken effect.
     Resets,
     Delay,
@@ -37,12 +39,13 @@ pub(super) struct Episode {
 
 impl Attack {
     /// The likeliest to find a bug come first.
-    const ALL: [Self; 14] = [
+    const ALL: [Self; 15] = [
         Self::Cut,
         Self::Pause,
         Self::PowerLoss,
         Self::CallerDies,
         Self::LongKill,
+        Self::Deployment,
         Self::Resets,
         Self::Delay,
         Self::Kill,
@@ -81,7 +84,7 @@ impl Attack {
             Self::Resets | Self::Delay => tolerance.messages && (may_fail_over(service) || has_callers),
             Self::PowerLossOfAll => tolerance.crashes == Crashes::All && replicas > 1,
             Self::WrongClock => tolerance.clocks && service.what.reads_wall_clock(),
-            Self::FullDisk => is_real && service.may_lose_a_replica(),
+            Self::FullDisk | Self::Deployment => is_real && service.may_lose_a_replica(),
             Self::SlowDisk | Self::StalledDisk => is_real && tolerance.pauses,
             Self::CallerDies => tolerance.partitions && !crashable_callers(service, scenario, plan).is_empty(),
             Self::SecondReplica => tolerance.partitions && may_fail_over(service),
@@ -95,6 +98,7 @@ impl Attack {
             Self::PowerLoss => "a loss of power",
             Self::Kill => "a crash",
             Self::LongKill => "a long outage",
+            Self::Deployment => "a deployment",
             Self::Resets => "reset connections",
             Self::Delay => "late answers",
             Self::PowerLossOfAll => "a loss of power on all replicas",

@@ -42,10 +42,13 @@ pub(super) enum Access {
     Write,
 }
 
-/// Whether a tour starts the operations of a client.
-pub(super) const fn is_driven(client: &ClientSpec) -> bool {
+/// Whether a tour starts the operations of a client. A closed loop of commands only stands for "one after the other".
+pub(super) fn is_driven(scenario: &Scenario, client: &ClientSpec) -> bool {
     match &client.written.workload {
-        Workload::Generated(generated) => matches!(generated.arrivals, Arrivals::Open { .. }),
+        Workload::Generated(generated) => {
+            matches!(generated.arrivals, Arrivals::Open { .. })
+                || client.is_closed_loop() && !scenario.commands_of(client).is_empty()
+        }
         Workload::Scripted(_) => false,
     }
 }
@@ -66,7 +69,9 @@ impl Caller {
             let is_sticky = judges_sessions || spec.prefer.is_some();
             callers.push(Self {
                 client,
-                is_driven: is_driven(spec),
+                is_driven: is_driven(scenario, spec),
+                commands: scenario.commands_of(spec),
+                sent: 0,
                 may_read: knows_reads && spec.written.endpoints.names.is_empty() && !scenario.has_unsafe_reads(),
                 choices: if is_sticky { Vec::new() } else { spec.targets.clone() },
                 keys: Vec::new(),
@@ -103,12 +108,16 @@ impl Caller {
 }
 
 impl Guide<'_, '_> {
-    fn ended_operations(&self) -> &[Operation] {
+    pub(super) fn ended_operations(&self) -> &[Operation] {
         &self.run.load.recording_so_far().history.operations
     }
 
     /// Starts an operation of a caller at the next instant. It asks a random one of `replicas`, or else of all.
     fn send(&mut self, caller: usize, wanted: Wanted, replicas: &[NodeId]) -> Flow<Option<Request>> {
+        if self.is_busy(caller) {
+            return Continue(None);
+        }
+
         let at = self.next_instant();
         let state = &mut self.callers[caller];
         let mut choices = Vec::from_iter(state.choices.iter().copied().filter(|it| replicas.contains(it)));
@@ -118,6 +127,7 @@ impl Guide<'_, '_> {
 
         let asks = (!choices.is_empty()).then(|| self.dice.pick(&choices));
         let request = self.run.load.offer(&mut self.run.simulation, state.client, at, wanted, asks);
+        state.sent += usize::from(request.is_some());
         request.iter().for_each(|request| state.note_request(request));
         self.wait_until(at)?;
         Continue(request)
@@ -151,6 +161,7 @@ impl Guide<'_, '_> {
     pub(super) fn steady_load(&mut self, operations: u64, interval: Span) -> Flow {
         for _ in 0..operations {
             if let Some(caller) = self.any_driven_caller() {
+                self.wait_for(self.now + PATIENCE, |guide| !guide.is_busy(caller))?;
                 self.send(caller, Wanted::Any, &[])?;
             }
             self.wait(interval)?;
@@ -229,6 +240,11 @@ impl Guide<'_, '_> {
             expects(self.scenario, |it| matches!(it, Expectation::LostWrites { .. } | Expectation::Linearizable));
 
         for caller in 0..self.callers.len() {
+            // It runs only once, so it would be over before the first fault.
+            if self.callers[caller].has_only_singletons() {
+                continue;
+            }
+
             let spec = &self.scenario.clients[self.callers[caller].client as usize];
             let written = &self.scenario.resolved["clients"][&spec.name];
             let has_endpoints = !spec.written.endpoints.names.is_empty();
@@ -317,6 +333,10 @@ impl Guide<'_, '_> {
                 }
                 self.callers[caller].gets_writes_answered = is_answered;
             }
+        }
+
+        if self.has_violated_assertion() {
+            return Break(Stop::Suspicious);
         }
 
         // One stale read already refutes it, whatever the later ones show.

@@ -2,7 +2,10 @@
 
 use std::ops::ControlFlow::Continue;
 
-use partita_fault::{Effect, Group, LinkEffect, LinkSelector, NodeEffect, PartitionShape, Selector};
+use partita_fault::{
+    Drain, Effect, Fault, Group, LinkEffect, LinkSelector, NodeEffect, PartitionShape, Program, Rollout, Selector,
+    Stages,
+};
 use partita_host::{ConnectionFault, CrashKeeps, CrashSettings, CutAt, DiskFault, LinkFault, NodeId};
 use partita_kernel::{Sampler, Span};
 use partita_store::Crashes;
@@ -25,6 +28,9 @@ pub(super) const REBOOT: Span = Span::from_millis(5);
 /// The operations just before a fault are in flight when it starts, or not yet synced.
 const BURST: Span = Span::from_millis(40);
 const OPERATIONS_IN_BURST: u64 = 6;
+
+/// SIGTERM comes at once, while there is still work. The grace is the default of Kubernetes.
+const DEPLOYMENT: Drain = Drain { delay: Span::ZERO, grace: Span::from_secs(30) };
 
 /// An episode takes out at most this many replicas in turn.
 const MOST_VICTIMS: usize = 5;
@@ -92,6 +98,7 @@ impl Guide<'_, '_> {
             Attack::SlowDisk => on_nodes(&[victim], NodeEffect::Disk(DiskFault::Slow { factor_ppb: 50 * BILLION })),
             Attack::StalledDisk => on_nodes(&[victim], NodeEffect::Disk(DiskFault::Stall)),
             Attack::FullDisk | Attack::CallerDies | Attack::SecondReplica => unreachable!("it has several faults"),
+            Attack::Deployment => unreachable!("it ends by itself"),
         }
     }
 
@@ -99,7 +106,7 @@ impl Guide<'_, '_> {
         let brief = self.dice.share(SECOND, 200, 900);
         let beyond_timeout = self.dice.share(self.scenario.longest_timeout().clamp(BURST, LONG_OUTAGE), 1_100, 1_600);
         let length = match attack {
-            Attack::Resets | Attack::PowerLossOfAll | Attack::SlowDisk => brief,
+            Attack::Resets | Attack::PowerLossOfAll | Attack::SlowDisk | Attack::Deployment => brief,
             Attack::LongKill => PATIENCE,
             Attack::Delay | Attack::WrongClock => self.dice.share(self.longest_failover().max(SECOND), 1_500, 3_000),
             Attack::PowerLoss | Attack::Kill | Attack::StalledDisk => {
@@ -142,6 +149,35 @@ impl Guide<'_, '_> {
         let crash = self.crash_of(service, &[victim], how);
         self.victim = Some(victim);
         self.add_fault(crash, self.next_instant(), Some(REBOOT));
+        self.wait_until(self.healed_at)
+    }
+
+    /// Stops a replica with SIGTERM while it has work, and starts it again.
+    pub(super) fn deploy(&mut self, service: usize) -> Flow {
+        let victim = self.next_replica(service);
+        self.victim = Some(victim);
+        self.needs_calm |= self.scenario.services[service].what.tolerates().crashes != Crashes::All;
+
+        // A worker may take its job only at its next poll.
+        self.burst(OPERATIONS_IN_BURST, BURST)?;
+        if self.dice.one_in(2) {
+            let length = self.dice.share(SECOND, 50, 1_500);
+            self.burst(OPERATIONS_IN_BURST, length)?;
+        }
+        self.let_commands_work()?;
+
+        let program = Program::RollingRestart { how: KILL, down: REBOOT, gap: Span::ZERO };
+        let effect = Effect::Staged { stages: Stages::Drawn(Selector::Nodes(vec![victim])), program };
+        let at = self.next_instant();
+        let rollout = Some(Rollout { drain: Some(DEPLOYMENT), ..Rollout::default() });
+        let fault = Fault { rollout, ..self.new_fault(effect, at, None) };
+        self.run.life_cycles.expect_drain(self.scenario, service, DEPLOYMENT.grace, &mut self.run.simulation);
+        self.run.injector.add(&mut self.run.simulation, fault);
+
+        self.wait_until(at)?;
+        self.burst(OPERATIONS_IN_BURST, BURST)?;
+        self.wait_for(at + DEPLOYMENT.grace, |guide| !guide.run.injector.has_open_drain())?;
+        self.healed_at = self.healed_at.max(self.now + REBOOT);
         self.wait_until(self.healed_at)
     }
 

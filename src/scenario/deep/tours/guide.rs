@@ -156,14 +156,19 @@ impl<'g, 'a> Guide<'g, 'a> {
 
     /// Plans a fault. Without a length, it lasts until [`Self::end_fault`].
     pub(super) fn add_fault(&mut self, effect: Effect, at: Time, length: Option<Span>) -> StartedFault {
-        self.faults += 1;
-        let id = format!("{}-{}", effect.kind(), self.faults);
-        let fault = Fault { may_miss: true, nemesis: Some(CHAOS.to_owned()), ..Fault::new(id, effect, at, length) };
+        let fault = self.new_fault(effect, at, length);
         self.healed_at = self.healed_at.max(at + length.unwrap_or_default());
         StartedFault(self.run.injector.add(&mut self.run.simulation, fault))
     }
 
+    pub(super) fn new_fault(&mut self, effect: Effect, at: Time, length: Option<Span>) -> Fault {
+        self.faults += 1;
+        let id = format!("{}-{}", effect.kind(), self.faults);
+        Fault { may_miss: true, nemesis: Some(CHAOS.to_owned()), ..Fault::new(id, effect, at, length) }
+    }
+
     pub(super) fn start_fault(&mut self, effect: Effect) -> Flow<StartedFault> {
+        self.let_commands_work()?;
         let at = self.next_instant();
         let fault = self.add_fault(effect, at, None);
         self.wait_until(at)?;

@@ -10,12 +10,14 @@
 //! | `state` | the records that the files below share |
 //! | `guide` | the passing of time, and the start and end of faults |
 //! | `callers` | operations: bursts, the wait for an answer, and the reads after an episode |
+//! | `commands` | the pace of operations that run commands |
 //! | `episodes` | outages, and the other episodes that aim at no system call |
 //! | `aiming` | crashes and errors of the disk at chosen system calls |
 
 mod aiming;
 mod attacks;
 mod callers;
+mod commands;
 mod episodes;
 mod guide;
 mod state;
@@ -32,7 +34,6 @@ use crate::deep::dice::Dice;
 use crate::deep::draft::{self, Draft};
 use crate::deep::load;
 use crate::model::deep::{LoadAfter, TourPlan, TourTarget};
-use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
 use crate::model::processes::effect_on_nodes;
 use crate::model::scenario::Scenario;
@@ -56,6 +57,9 @@ const MOST_BOOTS: u64 = 4;
 const USUAL_OPERATIONS_AFTER: u64 = 100;
 const MOST_OPERATIONS_AFTER: u64 = 1_000;
 
+/// A command makes many requests, and takes seconds.
+const USUAL_COMMANDS_AFTER: u64 = 2;
+
 /// If a hunt judges an expectation although it depends on the load, returns the number of operations that it needs for a verdict.
 /// That is so for the availability of real processes after their recovery.
 fn operations_to_judge(scenario: &Scenario, clause: &Clause) -> Option<u64> {
@@ -65,7 +69,7 @@ fn operations_to_judge(scenario: &Scenario, clause: &Clause) -> Option<u64> {
     };
 
     let needed = if at_least < WHOLE_PPB { WHOLE_PPB.div_ceil(WHOLE_PPB - at_least) } else { 1 };
-    let is_judged = scenario.has_processes() && scenario.clients.iter().any(callers::is_driven);
+    let is_judged = scenario.has_processes() && scenario.clients.iter().any(|it| callers::is_driven(scenario, it));
     (is_judged && needed <= MOST_OPERATIONS_AFTER).then_some(needed)
 }
 
@@ -78,7 +82,7 @@ pub(super) fn plan(draft: &mut Draft<'_>, seed: u64) -> TourPlan {
     let base = draft.base;
     let mut clients = base.resolved["clients"].clone();
     let mut rate = 0.0;
-    for client in base.clients.iter().filter(|client| callers::is_driven(client)) {
+    for client in base.clients.iter().filter(|client| callers::is_driven(base, client)) {
         let arrivals = &mut clients[&client.name]["arrivals"];
         rate += load::lowest_rate(arrivals);
 
@@ -96,6 +100,8 @@ pub(super) fn plan(draft: &mut Draft<'_>, seed: u64) -> TourPlan {
         draft.file["hypothesis"]["after"] = json!({ "within": base.hypothesis.within.to_string(), "hold": &after });
         let interval = Span::from_nanos((1e9 / rate.clamp(10.0, 1e3)) as u64);
         let usual = ((rate * base.duration.as_nanos() as f64 / 1e9) as u64).clamp(20, USUAL_OPERATIONS_AFTER);
+        let runs_commands = base.clients.iter().any(|client| !base.commands_of(client).is_empty());
+        let usual = if runs_commands { USUAL_COMMANDS_AFTER } else { usual };
         let needed = base.hypothesis.clauses().iter().filter_map(|clause| operations_to_judge(base, clause));
         let operations = needed.fold(usual, u64::max);
         load_after = Some(LoadAfter { operations, interval });
@@ -157,7 +163,7 @@ fn itinerary(scenario: &Scenario, plan: &TourPlan, seed: u64) -> Vec<Episode> {
         return vec![possible[(plan.turn % possible.len() as u64) as usize]; FEW_EPISODES];
     }
 
-    let has_script = scenario.hypothesis.clauses().iter().any(|it| matches!(it.what.judged_by, JudgedBy::Script(_)));
+    let has_script = scenario.hypothesis.clauses().iter().any(|it| it.what.judged_by.is_final_script());
     let count = if plan.turn == 0 || has_script && plan.turn % 4 != 3 { FEW_EPISODES } else { EPISODES };
     let last = possible[(plan.turn % possible.len() as u64) as usize];
 
@@ -229,6 +235,7 @@ impl Guide<'_, '_> {
                 self.take_out_each_replica(episode)
             }
             Attack::FullDisk => self.aim(service, Series::ONE_FULL_DISK, u64::MAX),
+            Attack::Deployment => self.deploy(service),
             Attack::CallerDies => self.kill_caller_in_outage(service),
             Attack::SecondReplica => self.take_out_two_replicas(service),
             Attack::Cut

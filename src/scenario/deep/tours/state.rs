@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use partita_host::{Key, NodeId};
 use partita_kernel::Span;
+use partita_store::commands::CommandKind;
 
 /// The number of a fault in the injector.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -21,6 +22,9 @@ pub(super) enum Failover {
 pub(super) struct Caller {
     pub(super) client: u32,
     pub(super) is_driven: bool,
+    /// The kinds of the commands that its operations start, and the number of its operations so far.
+    pub(super) commands: Vec<CommandKind>,
+    pub(super) sent: usize,
     /// Whether the tour may add reads of its keys.
     pub(super) may_read: bool,
     /// The replicas among which the tour may choose. There are none if the client has to stay with one.

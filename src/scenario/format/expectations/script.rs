@@ -1,4 +1,6 @@
-//! The expectations `script` and `exits`, which only a registry with processes knows.
+//! The expectations about real processes, which only a registry with processes knows.
+
+use partita_check::finding::Finality;
 
 use crate::model::descriptor::{Descriptor, JudgedBy, NeededEvidence, PerEndpoint, RestsOn, Scope, WorkEffect};
 use crate::model::registry::Registry;
@@ -6,6 +8,8 @@ use crate::reader::input::{self, count, object, text};
 
 const SCRIPT: &str = "script";
 const EXITS: &str = "exits";
+const TEST_PASSES: &str = "test_passes";
+const ASSERTIONS: &str = "assertions";
 
 fn of_processes(name: &str, judged_by: JudgedBy) -> Descriptor {
     Descriptor {
@@ -43,7 +47,22 @@ impl Registry {
         });
         let exits_doc = "A limit on the exits of the real processes in `of`, with any code. A crash is no exit.";
 
+        let test = text().spanned().map(|name| Descriptor {
+            work_effect: WorkEffect::Unbounded,
+            ..of_processes(TEST_PASSES, JudgedBy::Test(name))
+        });
+        let test_doc = "The name of a command in the folder `tests` of the program in `of`. It has to pass again after the faults.";
+
+        let assertions = Descriptor {
+            scope: Scope::AllClients,
+            traits: Finality::Irrevocable.into(),
+            ..of_processes(ASSERTIONS, JudgedBy::Assertions)
+        };
+        let assertions_doc = "No assertion of an SDK of Antithesis fails, and no command of a test template.";
+
         self.with_described(input::kind(SCRIPT, script_doc, script))
             .with_described(input::kind(EXITS, exits_doc, exits))
+            .with_described(input::kind(TEST_PASSES, test_doc, test))
+            .with_described(input::bare(ASSERTIONS, assertions_doc, assertions))
     }
 }

@@ -3,7 +3,8 @@
 use serde_json::{Value, json};
 
 use partita_fault::{
-    Effect, Fault, Group, LinkEffect, LinkSelector, NodeEffect, PartitionShape, Selector, Stage, Stages, Swizzle,
+    Drain, Effect, Fault, Group, LinkEffect, LinkSelector, NodeEffect, PartitionShape, Program, Selector, Stage,
+    Stages, Swizzle,
 };
 use partita_host::{DiskAccess, DiskFault, LinkFault, NodeId};
 use partita_kernel::{Span, SplitMix64};
@@ -94,6 +95,11 @@ pub(crate) fn entry_of_tour(fault: &Fault) -> Option<Value> {
         Effect::Links(LinkEffect::Disturb { what: LinkFault::Latency { add, .. }, .. }) => {
             // The delay is a constant.
             json!({ "add": add.sample(&mut SplitMix64::new(0)).to_string() })
+        }
+        Effect::Staged { program: Program::RollingRestart { how, .. }, .. } => {
+            let (keeps, _) = KEEPS.into_iter().find(|&(_, keeps)| keeps == how.keeps)?;
+            let Drain { delay, grace } = fault.rollout.as_ref()?.drain?;
+            json!({ "disk_keeps": keeps, "drain": { "delay": delay.to_string(), "grace": grace.to_string() } })
         }
         Effect::Links(_) | Effect::Staged { .. } => return None,
     };

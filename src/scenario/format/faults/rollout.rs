@@ -77,9 +77,9 @@ impl WrittenRollout {
         let targets = layout.meant_by(&stages.targets());
         if let Some(drain) = &self.drain
             && layout.is_whole()
-            && !targets.iter().all(|&node| layout.is_interchangeable(node))
+            && !targets.iter().all(|&node| layout.is_interchangeable(node) || layout.has_real_processes(node))
         {
-            let says = "only the replicas of a stateless service, such as a handler, can drain";
+            let says = "only the replicas of a stateless service, such as a handler, and real processes can drain";
             problems
                 .add(Problem::new(&drain.place, says).help("restart the other nodes in a fault without \"drain\""));
         }
