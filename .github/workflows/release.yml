@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
       - run: .ci/release playground
       - uses: actions/upload-artifact@v7

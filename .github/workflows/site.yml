@@ -29,7 +29,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/configure-pages@v6
       - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
       # The book gets a folder, because it has a page that is also named playground.html.

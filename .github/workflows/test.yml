@@ -31,7 +31,7 @@ jobs:
     # The script installs Debian's packages as root.
     container:
       # The compiler is pinned, because a new lint would fail an unrelated change. weekly.yml tries the newest.
-      image: rust:1.95-trixie
+      image: rust:1.100-trixie
       # tests/slurm/run needs a host name that resolves to loopback, and the tests of sockets make network namespaces.
       options: --hostname localhost --privileged
     timeout-minutes: 300
@@ -41,7 +41,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: rustup component add clippy rustfmt
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends python3-pip

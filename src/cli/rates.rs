@@ -17,7 +17,7 @@ pub(super) fn read(name: &str, bytes: &[u8]) -> Result<Value, String> {
     })?;
     let is_data = |line: &&str| line.trim_start_matches(['"', ' ']).starts_with(|c: char| c.is_ascii_digit());
     let sample = text.split(['\n', '\r']).find(is_data).unwrap_or_default();
-    let delimiter = [b'\t', b';'].into_iter().find(|&it| sample.contains(char::from(it))).unwrap_or(b',');
+    let delimiter = b"\t;".iter().copied().find(|&it| sample.contains(char::from(it))).unwrap_or(b',');
     let mut builder = csv::ReaderBuilder::new();
     builder.delimiter(delimiter).has_headers(false).flexible(true).comment(Some(b'#')).trim(csv::Trim::All);
     let (mut rates, mut times, mut header) = (Vec::new(), Vec::new(), None);

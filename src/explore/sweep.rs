@@ -117,7 +117,7 @@ impl Sweep {
     /// How many runs this shard has.
     pub fn runs(&self) -> u64 {
         let Shard { number, of } = self.shard;
-        self.len() / of.get() + u64::from(self.len() % of.get() >= number.get())
+        self.len() / of + u64::from(self.len() % of >= number.get())
     }
 
     const fn seeds_per_point(&self) -> u64 {

@@ -60,8 +60,8 @@ fn deed(event: &ImportedEvent) -> Result<BankDeed, Flaw> {
             let Edn::Map(entries) = &value.value else { return Err(no_transfer(value)) };
             let field = |name: &str| {
                 let is_it = |key: &EdnForm| matches!(&key.value, Edn::Keyword(it) | Edn::Text(it) if it == name);
-                let entry = entries.chunks_exact(2).find(|entry| is_it(&entry[0]));
-                entry.map(|entry| entry[1].clone()).ok_or_else(|| no_transfer(value))
+                let entry = entries.as_chunks().0.iter().find(|[key, _]| is_it(key));
+                entry.map(|[_, value]| value.clone()).ok_or_else(|| no_transfer(value))
             };
             Ok(BankDeed::Transfer { from: field("from")?, to: field("to")?, amount: integer(&field("amount")?)? })
         }
@@ -83,7 +83,9 @@ fn balances(value: &EdnForm) -> Result<Vec<(EdnForm, EdnForm)>, Flaw> {
     };
     match &value.value {
         Edn::Nil => Ok(Vec::new()),
-        Edn::Map(entries) => Ok(entries.chunks_exact(2).map(|entry| (entry[0].clone(), entry[1].clone())).collect()),
+        Edn::Map(entries) => {
+            Ok(entries.as_chunks().0.iter().map(|[key, value]| (key.clone(), value.clone())).collect())
+        }
         Edn::Sequence(parts) if parts.iter().all(|part| of_part(part).is_some()) => {
             Ok(parts.iter().filter_map(of_part).collect())
         }

@@ -363,8 +363,8 @@ pub enum PackedContent {
 
 pub(crate) fn send(pipe: &mut impl Write, message: &impl Serialize) -> io::Result<()> {
     const HEADER: usize = size_of::<u64>();
-    let mut frame =
-        postcard::to_extend(message, vec![0; HEADER]).map_err(|error| io::Error::other(error.to_string()))?;
+    let mut frame = vec![0; HEADER];
+    postcard::to_extend(message, &mut frame).map_err(|error| io::Error::other(error.to_string()))?;
     let length = (frame.len() - HEADER) as u64;
     frame[..HEADER].copy_from_slice(&length.to_le_bytes());
     pipe.write_all(&frame)

@@ -103,7 +103,7 @@ fn to_value(number: Option<i64>) -> Value {
 }
 
 pub fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(value).expect("plain data")
+    postcard::to_vec(value).expect("plain data")
 }
 
 pub fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> T {

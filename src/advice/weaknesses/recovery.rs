@@ -70,7 +70,7 @@ pub(super) fn candidate(
     open.extend(unfinished.map(|goal| goal.clone().at_most(level_of_backlog(experiment))));
 
     let mut note = None;
-    let mut next = Some(experiment.deadline.min(BRIEF_WAIT)).filter(|_| !open.is_empty());
+    let mut next = (!open.is_empty()).then(|| experiment.deadline.min(BRIEF_WAIT));
     while let Some(time) = next {
         // With the warm-up up to the deadline, the loads of the replicas are those of the judged window.
         let usual = control.setup(experiment);

@@ -302,5 +302,5 @@ fn until_peak(arrivals: &Value, peak: Span) -> Option<Value> {
     let rates = arrivals.pointer_mut("/schedule/rates")?.as_array_mut()?;
     let later = rates.iter().position(|rate| rate["at"].as_str().and_then(|at| duration(at).ok()) > Some(peak))?;
     rates.truncate(later);
-    Some(arrivals).filter(|_| later > 0)
+    (later > 0).then_some(arrivals)
 }

@@ -239,7 +239,7 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
         let with = |applied| Evidence { applied, ..evidence(&history, &windows, &[]) };
         // Judge the objects both by their inferred kinds and by a user-defined model.
         let own = AnyModel::new(QueueModel);
-        let models = [None, Some(&own).filter(|_| text.contains(" e1 "))];
+        let models = [None, text.contains(" e1 ").then_some(&own)];
         for (applied, model) in [valid, invalid, &[]].into_iter().flat_map(|it| models.map(|model| (it, model))) {
             let finding = Evidence { model, ..with(applied) }.linearizable(broken());
             // An invalid or missing order does not disprove the refutation.

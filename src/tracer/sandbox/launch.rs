@@ -1,6 +1,5 @@
 //! Starts the first process of a job.
 
-use std::convert::Infallible;
 use std::ffi::CString;
 use std::io::{self, PipeReader, PipeWriter, Read, Write};
 
@@ -38,14 +37,14 @@ pub fn launch(sandbox: &Sandbox, executable: &str, environment: &[String]) -> io
     let (errors, own_errors) = io::pipe()?;
 
     let Some(pid) = sys::fork()? else {
-        let mut start = || -> io::Result<Infallible> {
+        let mut start = || -> io::Result<!> {
             // The first byte says that the tracer has attached.
             own_input.read_exact(&mut [0])?;
             dup2_stdin(&own_input)?;
             dup2_stdout(&own_output)?;
             dup2_stderr(&own_errors)?;
             isolate(sandbox)?;
-            Ok(execve(&executable, &[&executable], &environment)?)
+            execve(&executable, &[&executable], &environment).map_err(io::Error::from)
         };
         let Err(error) = start();
         sys::exit(error.raw_os_error().unwrap_or(libc::EIO));

@@ -182,7 +182,7 @@ impl<'a> Explainer<'a> {
             Some(owner) => {
                 self.trees.children(owner).rfind(|&it| spans[it].has_failed() && spans[it].end == spans[child].end)
             }
-            None => Some(child).filter(|_| spans[child].has_failed() && spans[child].is_incidental == is_incidental),
+            None => (spans[child].has_failed() && spans[child].is_incidental == is_incidental).then_some(child),
         };
         let failed = self.trees.children(span).filter(|&child| spans[child].end <= until).filter_map(failure);
         failed.max_by_key(|&child| (spans[child].end, child)).map(|child| (child, spans[child].end))
