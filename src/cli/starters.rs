@@ -56,6 +56,7 @@ const FILES: &[ExampleFile] = files![
     "programs/lock/client",
     "programs/lock/run",
     "programs/maelstrom-kv/run",
+    "programs/maelstrom/checks/not-overcounted",
     "programs/maelstrom/client",
     "programs/maelstrom/nodes/broadcast.py",
     "programs/maelstrom/ready",

@@ -154,6 +154,11 @@ impl Log {
                 continue;
             }
 
+            // The frames of a stack trace would fill a story.
+            if line.text.starts_with("  ") || line.text.starts_with('\t') {
+                continue;
+            }
+
             let form = form_of(&line.text);
             let is_repeat =
                 latest_of_form.insert(form, line.at).is_some_and(|at| line.at.since(at) < REPEAT_INTERVAL);

@@ -36,33 +36,43 @@ pub(super) fn shrink(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
             .min(coarse(span_at(&shrinker.best, "/warm_up").unwrap_or_default() + SHORTEST));
     }
 
-    let rough = RoughRuns { waits_briefly: true, aims_at_first_points: false, earlier: Vec::new() };
-    shrinker.with_rough_runs(rough, |shrinker| {
+    let rough = |waits_briefly| RoughRuns { waits_briefly, aims_at_first_points: false, earlier: Vec::new() };
+    let mut smallest = Value::Null;
+    shrinker.with_rough_runs(rough(true), |shrinker| {
         // A short wait hastens the refutation of something that never comes, but would hide a harm that comes late.
         if matches!(shrinker.target().kind(), "doubled" | "exits" | "no_exit")
             && !shrinker.fails(shrinker.best.clone())?
         {
             shrinker.rough.iter_mut().for_each(|rough| rough.waits_briefly = false);
         }
-        if shrinker.is_of_figure() {
-            shrinker.insist_on_faults()?;
-        }
+        remove_parts(shrinker)?;
+        smallest = shrinker.best.clone();
+        Continue(())
+    })?;
 
-        // A shorter run makes all later ones cheaper.
-        if !keep_one_episode(shrinker)? {
-            end_soon(shrinker)?;
-            keep_last_faults(shrinker)?;
-        }
-        faults(shrinker, Shrinker::ask)?;
-        if shrinker.size().faults > 2 && !shrinker.run.sites.of_faults.is_empty() {
-            // Some faults may matter only because they delay a recovery until the instant of the next.
-            at_first_points(shrinker, |shrinker| faults(shrinker, Shrinker::ask))?;
-        }
-        expectations(shrinker)?;
-        focus_on_same_seed(shrinker)?;
-        remove_operations(shrinker)?;
-        end_after_last_event(shrinker)
-    })
+    // After a short wait, the backlog of a slow worker looks lost even without the fault that matters.
+    if shrinker.best == smallest { Continue(()) } else { shrinker.with_rough_runs(rough(false), remove_parts) }
+}
+
+fn remove_parts(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+    if shrinker.is_of_figure() {
+        shrinker.insist_on_faults()?;
+    }
+
+    // A shorter run makes all later ones cheaper.
+    if !keep_one_episode(shrinker)? {
+        end_soon(shrinker)?;
+        keep_last_faults(shrinker)?;
+    }
+    faults(shrinker, Shrinker::ask)?;
+    if shrinker.size().faults > 2 && !shrinker.run.sites.of_faults.is_empty() {
+        // Some faults may matter only because they delay a recovery until the instant of the next.
+        at_first_points(shrinker, |shrinker| faults(shrinker, Shrinker::ask))?;
+    }
+    expectations(shrinker)?;
+    focus_on_same_seed(shrinker)?;
+    remove_operations(shrinker)?;
+    end_after_last_event(shrinker)
 }
 
 fn at_first_points<T>(shrinker: &mut Shrinker<'_>, pass: impl FnOnce(&mut Shrinker<'_>) -> T) -> T {

@@ -24,12 +24,13 @@ fn violated_assertion(run: &FinishedRun<'_>) -> Option<Finding> {
     let node = Text::node(run.simulation.name(*node));
     let mut says = text!("At {}, the assertion {} failed on {}{}.", *at, &quoted, node, Text::from(place));
 
+    if let Some(details) = details {
+        says = says.then(Text::prose(format!("Its details are:\n| {details}\n")));
+    }
+
     let others = violations.filter(|(other, _)| *other != message).map(|(other, _)| format!("\"{other}\""));
     if others.clone().next().is_some() {
         says = says.then(text!("Later, {} failed too.", Text::list(others.map(Text::prose), 3)));
-    }
-    if let Some(details) = details {
-        says = says.then(Text::prose(format!("Its details are:\n| {details}")));
     }
     Some(Finding::refuted(Class::Safety, text!("{} failed", quoted), says).with_anomaly(message))
 }

@@ -33,13 +33,13 @@ pub(super) fn with_server_errors(run: &FinishedRun<'_>, mut finding: Finding) ->
         return finding;
     }
 
-    let output = command.map(|it| Text::prose(format!(" Its command {}. {}", it.how(), it.output)));
-    let evidence = text!(
-        "The first request failed at {}.{}{}",
-        first.completed,
-        Text::from(output),
-        logged_errors(run, &errors)
-    );
-    finding.explanation = finding.explanation.then(text!("{}{}", evidence, Text::prose("\n")));
+    let lead = match command {
+        Some(command) => format!("The command of the first failed request {}. {}", command.how(), command.output),
+        None => format!("The first failed request was open from {} to {}.", first.invoked, first.completed),
+    };
+
+    // Further sentences must not continue a quoted line.
+    let evidence = text!("{}{}\n", Text::prose(lead), logged_errors(run, &errors));
+    finding.explanation = finding.explanation.then(evidence);
     finding
 }

@@ -13,6 +13,7 @@ Address = tuple[str, int]
 
 NODE_PORT = 7000
 CLIENT_PORT = 7001
+CHECK_PORT = 7002
 
 # A longer message is split. Each piece has the number of its message, its own number, and their count.
 PIECE_BYTES = 60_000

@@ -10,7 +10,8 @@ app = Flask(__name__)
 
 
 def connect() -> psycopg.Connection:
-    return psycopg.connect(os.environ["DATABASE_URL"], connect_timeout=5)
+    # If the database loses its power during a query, only a keepalive ends the wait. Linux sends the first after two hours.
+    return psycopg.connect(os.environ["DATABASE_URL"], connect_timeout=5, keepalives_idle=2, keepalives_interval=1)
 
 
 with connect() as db:

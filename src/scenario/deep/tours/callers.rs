@@ -3,13 +3,13 @@
 //! The clients keep their operations and keys, because a check may need them. Closed loops and scripts also keep their own pace, and
 //! the tour only watches their answers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{Break, Continue};
 
 use partita_check::{Expectation, stale_reads};
 use partita_host::{Key, NodeId, Request};
 use partita_kernel::{Span, Time};
-use partita_load::{Arrivals, Operation, Wanted, Workload};
+use partita_load::{Arrivals, Operation, Outcome, Wanted, Workload};
 
 use super::guide::{Flow, Guide, Stop};
 use super::state::{Caller, Failover};
@@ -273,11 +273,16 @@ impl Guide<'_, '_> {
         let count = std::mem::take(&mut state.unread_keys).min(MOST_KEYS_READ);
         let mut keys = BTreeSet::from_iter(state.latest_keys(count));
 
-        for wait in [0].into_iter().chain(REREADS_MILLIS) {
-            if keys.is_empty() {
-                break;
-            }
-            self.wait(Span::from_millis(wait))?;
+        let mut waits = [0].into_iter().chain(REREADS_MILLIS).map(Span::from_millis);
+        let deadline = self.now + PATIENCE;
+        let mut answers = BTreeMap::new();
+        let mut has_changed = false;
+
+        // While the answers still change, a worker is catching up with its backlog.
+        while !keys.is_empty()
+            && let Some(wait) = waits.next().or((has_changed && self.now < deadline).then_some(SHORT_PATIENCE))
+        {
+            self.wait(wait)?;
 
             let start = self.now;
             let ended = self.ended_operations().len() + keys.len();
@@ -286,6 +291,13 @@ impl Guide<'_, '_> {
             }
             self.wait_for(self.now + Span::from_millis(200), |guide| guide.ended_operations().len() >= ended)?;
             keys = self.stale_keys(start);
+
+            has_changed = false;
+            for read in self.ended_operations().iter().rev().take_while(|it| it.completed >= start) {
+                if let (Request::Read { key }, Outcome::Ok(value)) = (&read.request, &read.outcome) {
+                    has_changed |= answers.insert(*key, value.clone()).as_ref() != Some(value);
+                }
+            }
         }
         Continue(keys.is_empty())
     }

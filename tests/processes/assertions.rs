@@ -1,0 +1,164 @@
+//! The assertions and the test templates of Antithesis. The scripts write the lines that its SDKs write.
+
+use serde_json::{Value, json};
+
+use crate::support::{Workspace, assert_has, merged};
+
+const SETUP: &str = r#"echo '{"antithesis_setup":{"status":"complete"}}' > $ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
+
+/// Returns a command that reports an assertion. Like an SDK, it truncates the file first.
+fn report(assert_type: &str, message: &str, condition: &str) -> String {
+    let location = r#""location":{"file":"bank.go","begin_line":7},"details":{"sum":9}"#;
+    let fields =
+        format!(r#""assert_type":"{assert_type}","message":"{message}","hit":true,"must_hit":true,{location}"#);
+    format!(
+        r#"if {condition}; then held=true; else held=false; fi; echo '{{"antithesis_assert":{{{fields},"condition":'$held'}}}}' > $ANTITHESIS_SDK_LOCAL_OUTPUT"#
+    )
+}
+
+/// A workload whose wall clock is an hour ahead from 1 s to 2 s, with one operation every half second for each of some prefixes.
+fn template(prefixes: &[&str]) -> (Workspace, Value) {
+    let workspace = Workspace::new();
+    let entrypoint = format!("{}; sleep 2; {SETUP}; exec sleep infinity", report("always", "it starts", "true"));
+    workspace.shell_script("work/run", &entrypoint);
+
+    let client = |name: &str| json!({ "calls": "work", "arrivals": { "constant": "2/s" }, "operations": { "custom": { name: {} } } });
+    let scenario = json!({
+        "version": 1, "title": "A template", "duration": "3s", "network": { "latency": "1ms" },
+        "services": { "work": { "process": { "program": "work" } } },
+        "clients": Value::from_iter(prefixes.iter().map(|&name| (name, client(name)))),
+        "faults": [{ "clock_offset": { "where": ["work-0"], "by": "1h", "at": "1s", "for": "1s" }, "may_miss": true }],
+        "hypothesis": { "always": ["assertions"] }
+    });
+    (workspace, scenario)
+}
+
+const CLOCK_IS_RIGHT: &str = "[ $(date +%H) = 00 ]";
+
+/// Returns the lines that the commands have printed, in their order.
+fn printed(workspace: &Workspace) -> Vec<String> {
+    let log = workspace.read("out/logs/work-0.log");
+    log.lines().filter_map(|line| Some(line.split_once(" test    ")?.1.to_owned())).collect()
+}
+
+#[test]
+fn a_false_assertion_refutes_although_later_lines_replace_it() {
+    let (workspace, scenario) = template(&["parallel_driver"]);
+    workspace
+        .shell_script("work/tests/parallel_driver_clock", &report("always", "the clock is right", CLOCK_IS_RIGHT));
+    let expected = ["At 1.0", "\"the clock is right\" failed on work-0, in bank.go:7", "\n| {\"sum\":9}"];
+    assert_has(&workspace.scenario(&scenario).explanations(1), &expected);
+
+    workspace.scenario(&merged(scenario, json!({ "faults": [] })));
+    assert_has(&workspace.explanations(0), &["reached 2 assertions"]);
+
+    let [report, _] = workspace.run("hunt test.json --out bug.json", 1);
+    assert_has(&report, &["assertions (the clock is right)"]);
+    workspace.run("run bug.json", 1);
+}
+
+#[test]
+fn a_hunt_lists_the_assertions_that_no_seed_has_made_true() {
+    let (workspace, scenario) = template(&["serial_driver"]);
+    let reports = [
+        report("sometimes", "the clock is wrong", &format!("! {CLOCK_IS_RIGHT}")),
+        report("sometimes", "pigs fly", "false"),
+    ];
+    workspace.shell_script("work/tests/serial_driver_all", &reports.join("\n")).scenario(&scenario);
+
+    let hunt: Value =
+        serde_json::from_str(&workspace.run("hunt test.json --seeds 0..3 --format json", 0)[0]).unwrap();
+    assert_eq!(hunt["unmet_assertions"], json!(["pigs fly"]));
+    assert_has(&workspace.run("run test.json", 0)[0], &["Not judged", "\"pigs fly\"."]);
+}
+
+#[test]
+fn a_command_of_a_template_refutes_only_if_it_fails_after_a_fault() {
+    let cases = [
+        (CLOCK_IS_RIGHT, 1, "The command tests/anytime_look of work-0 exited with code 1"),
+        ("echo no module; exit 1", 3, "| no module"),
+        ("[ $(date +%H) = 00 ] || no-such-tool", 3, "no-such-tool: not found"),
+        ("echo ready > $ANTITHESIS_SDK_LOCAL_OUTPUT", 3, "it is no JSON object. The line is:\n| ready"),
+    ];
+    for (body, code, expected) in cases {
+        let (workspace, scenario) = template(&["anytime"]);
+        workspace.shell_script("work/tests/anytime_look", body);
+        assert_has(&workspace.scenario(&scenario).explanations(code), &[expected]);
+    }
+}
+
+#[test]
+fn a_template_needs_its_setup_and_some_assertion() {
+    let (workspace, scenario) = template(&["anytime"]);
+    workspace.shell_script("work/tests/anytime_look", "true").shell_script("work/run", "exec sleep infinity");
+    assert_has(&workspace.scenario(&scenario).explanations(3), &["no process has reported `antithesis_setup`"]);
+
+    workspace.shell_script("work/ready", "true");
+    assert_has(&workspace.explanations(3), &["No process has reached an assertion"]);
+}
+
+#[test]
+fn the_commands_run_in_the_order_and_with_the_overlaps_of_their_prefixes() {
+    let (workspace, mut scenario) = template(&["parallel_driver", "serial_driver", "anytime"]);
+    for name in ["first_a", "parallel_driver_a", "serial_driver_a", "anytime_a", "finally_a", "helper_a"] {
+        workspace.shell_script(&format!("work/tests/{name}"), &format!("echo +{name}; sleep 0.7; echo -{name}"));
+    }
+
+    // The serial driver comes at time zero, and later only if no parallel one runs.
+    scenario["clients"]["parallel_driver"]["arrivals"] = json!({ "poisson": "10/s" });
+    workspace.scenario(&scenario).explanations(0);
+
+    let lines = printed(&workspace);
+    assert_eq!(lines[..2], ["+first_a", "-first_a"]);
+    assert_eq!(lines[lines.len() - 2..], ["+finally_a", "-finally_a"]);
+
+    let mut running = Vec::new();
+    let mut overlaps = std::collections::BTreeSet::new();
+    for line in &lines {
+        match line.split_at(1) {
+            ("+", name) => {
+                overlaps
+                    .extend(running.iter().map(|&other: &&str| format!("{} {}", other.min(name), other.max(name))));
+                running.push(name);
+            }
+            (_, name) => _ = running.remove(running.iter().position(|&other| other == name).unwrap()),
+        }
+    }
+    let allowed = [
+        "anytime_a anytime_a",
+        "anytime_a parallel_driver_a",
+        "anytime_a serial_driver_a",
+        "parallel_driver_a parallel_driver_a",
+    ];
+    assert_eq!(Vec::from_iter(overlaps), allowed);
+}
+
+#[test]
+fn a_singleton_runs_once_and_meets_the_faults_of_a_hunt() {
+    let (workspace, scenario) = template(&["singleton_driver"]);
+    let body = format!(
+        "echo began; a=$(date +%s); sleep 100; {}",
+        report("always", "it is on time", "[ $(($(date +%s) - a)) -lt 200 ]")
+    );
+    workspace.shell_script("work/tests/singleton_driver_all", &body).scenario(&scenario).explanations(0);
+    assert_eq!(printed(&workspace), ["began"]);
+
+    workspace.shell_script(
+        "work/run",
+        &format!("{}; {SETUP}; exec sleep infinity", report("always", "it has ended", "[ ! -e open ]")),
+    );
+    workspace.shell_script("work/tests/singleton_driver_all", "touch open; sync; sleep 8; rm open; sync");
+    workspace.run("hunt test.json --set /faults=[] --no-shrink", 1);
+}
+
+#[test]
+fn only_an_eventually_command_follows_a_driver_that_was_killed() {
+    let (workspace, scenario) = template(&["serial_driver"]);
+    workspace
+        .shell_script("work/tests/serial_driver_loop", "sleep 9999")
+        .shell_script("work/tests/finally_sum", "exit 1");
+    workspace.scenario(&scenario).explanations(0);
+
+    workspace.shell_script("work/tests/eventually_up", "echo still down; exit 1");
+    assert_has(&workspace.explanations(1), &["tests/eventually_up of work-0 exited with code 1", "| still down"]);
+}
