@@ -13,8 +13,9 @@ use partita_tracer::{Tracer, TracerError};
 
 use crate::lock;
 use crate::log::Source;
-use crate::machine::{Event, Machine, Replica, Shared, describe_exit, is_broken_script};
+use crate::machine::{Event, Machine, describe_exit, is_broken_script};
 use crate::rehearsal::rehearse;
+use crate::replica::{Replica, Shared};
 use crate::sites::Sites;
 use crate::sockets::{Sockets, visible_ip};
 

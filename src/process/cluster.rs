@@ -15,8 +15,9 @@ use crate::boot::{Names, boot, start_machines};
 use crate::checks::run_check;
 use crate::folder::ProgramsFolder;
 use crate::lock;
-use crate::machine::{Machine, Replica, Service, Shared};
+use crate::machine::Machine;
 use crate::node::HostedMachine;
+use crate::replica::{Replica, Service, Shared};
 
 const MOST_MACHINES: usize = 50;
 

@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 
 use crate::cluster;
 use crate::folder::ProgramsFolder;
-use crate::machine::Service;
 use crate::node::ProcessNode;
+use crate::replica::Service;
 
 const LONGEST_SETTING: usize = 1_000;
 

@@ -21,6 +21,7 @@ mod machine;
 mod node;
 mod power;
 mod rehearsal;
+mod replica;
 mod setup;
 mod shutdown;
 mod sites;

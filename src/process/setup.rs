@@ -14,7 +14,8 @@ use partita_tracer::protocol::{Command, Exit, PackedContent, PackedFile, Respons
 use crate::boot::{LONGEST_BOOT, Names, PerfectNetwork, start_machines};
 use crate::lock;
 use crate::log::{Log, Source};
-use crate::machine::{Event, Machine, Replica, describe_exit};
+use crate::machine::{Event, Machine, describe_exit};
+use crate::replica::Replica;
 
 /// The cache starts afresh beyond this size, which only a sweep over many settings reaches.
 const MOST_CACHED_BYTES: usize = 1 << 30;

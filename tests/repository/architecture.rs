@@ -282,6 +282,7 @@ fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
 
 /// Where such a word has another meaning, or is part of an example.
 const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
+    ("cli/starters", "lock"),
     ("scenario/format/clients", "single"),
     ("scenario/lint/unstated", "single"),
     // Files of earlier releases have these kinds, whatever the registry has today.

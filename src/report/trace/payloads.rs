@@ -5,8 +5,6 @@ use std::collections::BTreeMap;
 use partita_host::TracedPayload;
 use serde::{Deserialize, Serialize};
 
-use super::file::TraceFile;
-
 /// A match is shown with this many bytes on each side.
 const CONTEXT: usize = 40;
 
@@ -26,14 +24,8 @@ impl StoredPayload {
     }
 }
 
-impl TraceFile {
-    /// Returns the events whose segments have a text or its end, each with the bytes around it.
-    pub(super) fn segments_with(&self, text: &str) -> BTreeMap<usize, String> {
-        search(&self.header.payloads, text.as_bytes())
-    }
-}
-
-fn search(payloads: &[StoredPayload], wanted: &[u8]) -> BTreeMap<usize, String> {
+/// Returns the events whose segments have a text or its end, each with the bytes around it.
+pub(super) fn search(payloads: &[StoredPayload], wanted: &[u8]) -> BTreeMap<usize, String> {
     let mut found = BTreeMap::new();
     let Some(overlap) = wanted.len().checked_sub(1) else { return found };
 

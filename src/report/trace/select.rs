@@ -7,6 +7,7 @@ use partita_kernel::{Gather, Time};
 
 use super::file::TraceFile;
 use super::ids::Identified;
+use super::payloads;
 use super::reading::TraceReading;
 use super::window::Window;
 
@@ -56,7 +57,7 @@ impl Selection {
     }
 
     fn matching_segments(&self, file: &TraceFile) -> BTreeMap<usize, String> {
-        self.text.as_ref().map(|text| file.segments_with(text)).unwrap_or_default()
+        self.text.as_ref().map(|text| payloads::search(&file.header.payloads, text.as_bytes())).unwrap_or_default()
     }
 
     /// The selected events by number.

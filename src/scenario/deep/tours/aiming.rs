@@ -18,8 +18,8 @@ use super::episodes::{KILL, REBOOT, on_nodes};
 use super::guide::{Flow, Guide};
 use super::state::{Aim, Armed, Series};
 
-/// After so many writes the load pauses, so that the timers of flushes, saves and compactions fire. A pause ends at a strike, or once
-/// the idle system has made so many system calls.
+/// The load pauses at intervals, so that the timers of flushes, saves and compactions fire. A pause ends at a strike, or once the idle
+/// system has used up its system calls.
 const WRITES_BETWEEN_PAUSES: u32 = 25;
 const CALLS_IN_PAUSE: u64 = 3_000;
 
