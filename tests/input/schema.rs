@@ -67,7 +67,8 @@ fn examples_keep_to_the_schema_but_for_their_own_kinds() {
         }
         // The expectations that examples/async and the kind `process` register.
         if let Some(Value::Array(always)) = scenario.pointer_mut("/hypothesis/always") {
-            let is_registered = |it: &&mut Value| it.get("true_lists").or(it.get("script")).is_some();
+            let names = ["true_lists", "script", "exits", "test_passes"];
+            let is_registered = |it: &&mut Value| names.iter().any(|name| it.get(name).is_some());
             always.iter_mut().filter(is_registered).for_each(|it| *it = json!("convergence"));
         }
         assert_eq!(validator::violation(schema(), &scenario), None, "{}", file.display());

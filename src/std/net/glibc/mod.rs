@@ -25,6 +25,7 @@ mod filter;
 mod inspection;
 mod memory;
 mod process;
+#[expect(suspicious_runtime_symbol_definitions, reason = "`In` and `Out` are transparent wrappers of pointers")]
 mod sockets;
 
 use std::ffi::{CStr, c_int};

@@ -188,7 +188,7 @@ replace! {
     }
 
     // This cannot return or unwind. With the program's own code, a test that had run no seed might pass.
-    fn exit(code: c_int) -> (), if is_in_program() => {
+    fn exit(code: c_int) -> !, if is_in_program() => {
         let says = "error: a simulated program called `std::process::exit`; let its main function return instead\n";
         _ = std::io::stderr().write_all(says.as_bytes());
         // SAFETY: The function has no preconditions.
