@@ -123,6 +123,13 @@ fn a_test_that_fails_without_a_fault_is_inconclusive() {
 }
 
 #[test]
+fn the_short_report_has_the_whole_quotation_of_a_long_output() {
+    let (workspace, scenario) = lone_test("echo OSError: read-only; seq 20; exit 1");
+    let [report, _] = workspace.scenario(&scenario).run("run test.json", 3);
+    assert_has(&report, &["It printed:\n    | OSError: read-only\n    | ...\n    | 13\n", "    | 20\n"]);
+}
+
+#[test]
 fn data_that_an_interrupted_test_has_left_behind_blames_no_system_and_passes_no_hunt() {
     let (workspace, scenario) = application("before-use");
     let body = "#!/bin/bash -e\nmkdir alice; read -t 2 answer < /dev/tcp/app/8000; [ $answer = ok ]; rmdir alice";

@@ -1,9 +1,9 @@
 //! The checks in the short report: those that do not hold, with their causes, and those that left something out.
 
 use super::super::value_names::{ValueNames, request_name};
-use crate::audience::wrap;
+use crate::audience::{QUOTED_LINE, wrap};
 use crate::fallback;
-use crate::findings::Printer;
+use crate::findings::{Printer, full_explanation};
 use crate::screen::{Part, columns, height, line, more};
 use crate::visible::Paint;
 use partita_check::{Class, Phase, Verdict};
@@ -62,6 +62,18 @@ fn explanation(run: &Run, check: &Check) -> Vec<String> {
     Printer::short(&check.finding).with_values_of(run).without_times(run.history()).sentences(&text)
 }
 
+/// Returns the end of an explanation, from the sentence that first quotes a process. Those lines are often the only cause that it
+/// has, so they are never cut.
+fn quoted_output(run: &Run, check: &Check, width: usize) -> String {
+    let explanation = full_explanation(check, run);
+    let mut text = String::new();
+    if let Some((before, _)) = explanation.split_once(QUOTED_LINE) {
+        let start = before.rfind(". ").map_or(0, |end| end + 1);
+        wrap(&mut text, &explanation[start..], "    ", width);
+    }
+    text
+}
+
 /// Returns the verdict of a check, with its measured value beside its limit.
 fn headline(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> String {
     let mark = match check.verdict {
@@ -83,7 +95,9 @@ fn headline(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> String 
 impl Failure<'_> {
     /// Returns the headlines of the checks, followed by their explanation and the operations of its witness.
     fn part(&self, run: &Run, (width, paint): (usize, Paint)) -> Part {
-        let (check, sentences) = (self.checks[0], &self.sentences);
+        let check = self.checks[0];
+        let first_quotation = self.sentences.iter().position(|sentence| sentence.contains(QUOTED_LINE));
+        let sentences = &self.sentences[..first_quotation.unwrap_or(self.sentences.len())];
         let headlines = |shown: usize| {
             let (shown, rest) = self.checks.split_at(shown.min(self.checks.len()));
             let lines = shown.iter().map(|check| headline(run, check, (width, paint)));
@@ -114,6 +128,9 @@ impl Failure<'_> {
         // A cause, or else the first two sentences, matter more than blank lines.
         let spare = if has_cause { whole.saturating_sub(1) } else { forms.len().saturating_sub(3) };
         forms.extend((self.checks.len() > 2).then(|| headlines(1) + &shortest));
+
+        let output = quoted_output(run, check, width);
+        forms.iter_mut().for_each(|form| *form += &output);
         Part { forms, spare, weight: 4 }
     }
 }
