@@ -10,7 +10,7 @@ use crate::Input;
 /// Sleeps for odd times. Each note has tokio's clock, the node's clock and the lateness of the sleep, in nanoseconds.
 async fn sleeper(host: Host<Number>, _: Inbox<Number>) {
     let start = Instant::now();
-    for number in 1.. {
+    for number in 1..=u64::MAX {
         let deadline = Instant::now() + Duration::from_micros(1_337 * number % 20_000);
         tokio::time::sleep_until(deadline).await;
         let node = host.with_context(|cx| cx.monotonic_now()).await;

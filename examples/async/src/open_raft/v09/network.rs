@@ -42,6 +42,7 @@ type Response<T, E = openraft::error::Infallible> = Result<T, RPCError<u64, Empt
 
 impl Connection {
     /// The crate puts a timeout around each RPC.
+    #[expect(clippy::result_large_err, reason = "openraft's traits demand this error")]
     async fn rpc<T: DeserializeOwned, E: std::error::Error + DeserializeOwned>(
         &self,
         request: Wire,
