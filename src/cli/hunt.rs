@@ -202,7 +202,7 @@ fn hunt_design(
     let mut outcome =
         HuntOutcome { arguments, report: HuntReport { scenario, hunt: &hunt }, elapsed, catch: None, doubt: None };
 
-    let repeated = partita_explore::quietly(|| match hunt.found.as_ref().zip(hunt.fingerprint.as_deref()) {
+    let repeat = || match hunt.found.as_ref().zip(hunt.fingerprint.as_deref()) {
         // The failure is kept even after an interrupt.
         Some(((seed, _), first)) => {
             Some(repeat_in_full(&scenario.clone().cancelled_by(never_cancelled()), *seed, first))
@@ -213,7 +213,11 @@ fn hunt_design(
             let doubtful = if hunt.is_inconclusive() { hunt.inconclusive_seed } else { None };
             Some(recheck(scenario, doubtful.unwrap_or(arguments.seeds().start), true))
         }
-    });
+    };
+    let (repeated, time_of_repeat) = quietly(|| Ok(repeat()))?;
+    if hunt.found.is_none() {
+        outcome.elapsed += time_of_repeat;
+    }
 
     match repeated {
         Some(Ok((mut run, Some((second, difference))))) => {

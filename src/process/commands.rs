@@ -31,7 +31,8 @@ impl Excerpt {
         self.count += 1;
 
         let lower = text.to_lowercase();
-        let names_failure = ["error:", "exception:", "fail ", "fail:", "failed", "not ok", "panic:"];
+        let names_failure =
+            ["error:", "exception:", "fail ", "fail:", "failed", "not ok", "panic:", "●", "✖", "expected"];
         if self.failures.len() < QUOTED_FAILURES && names_failure.iter().any(|word| lower.contains(word)) {
             self.failures.push((self.count, shortened(text)));
         }

@@ -74,7 +74,7 @@ pub(crate) struct Log {
 /// Returns bytes as a text that is safe to print on a terminal.
 pub(crate) fn printable(bytes: &[u8]) -> String {
     let mut text = String::new();
-    for character in String::from_utf8_lossy(bytes.strip_suffix(b"\r").unwrap_or(bytes)).chars() {
+    for character in without_colours(&String::from_utf8_lossy(bytes.strip_suffix(b"\r").unwrap_or(bytes))).chars() {
         if character.is_control() && character != '\t' {
             text.extend(character.escape_default());
         } else {
@@ -84,6 +84,20 @@ pub(crate) fn printable(bytes: &[u8]) -> String {
     text
 }
 
+/// Removes the sequences that set colours. All other control characters stay, because they may be the point of a line.
+fn without_colours(text: &str) -> String {
+    const START: &str = "\u{1b}[";
+    let mut parts = text.split(START);
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match part.trim_start_matches(|it: char| it.is_ascii_digit() || it == ';').strip_prefix('m') {
+            Some(rest) => plain += rest,
+            None => plain.extend([START, part]),
+        }
+    }
+    plain
+}
+
 pub(crate) fn shortened(line: &str) -> String {
     match line.char_indices().nth(QUOTED_CHARACTERS) {
         Some((end, _)) => format!("{}...", &line[..end]),
@@ -91,11 +105,16 @@ pub(crate) fn shortened(line: &str) -> String {
     }
 }
 
-/// Whether a line names an error, and is no frame of a stack trace.
-fn names_error(line: &str) -> bool {
-    let text = line.to_lowercase();
-    let is_frame = line.starts_with(char::is_whitespace);
-    !is_frame && ["error", "exception", "fatal", "panic"].iter().any(|word| text.contains(word))
+/// Returns the last of some lines that states an error, such as `KeyError: 3`, or else the last that mentions one. The frames of a
+/// stack trace do not count.
+fn clearest_error<'l>(lines: impl Iterator<Item = &'l str>) -> Option<&'l str> {
+    const WORDS: [&str; 4] = ["error", "exception", "fatal", "panic"];
+    let rank = |line: &str| {
+        let text = line.to_lowercase();
+        let is_stated = WORDS.iter().any(|word| text.contains(&format!("{word}:")));
+        (!line.starts_with(char::is_whitespace) && WORDS.iter().any(|word| text.contains(word))).then_some(is_stated)
+    };
+    lines.filter_map(|line| Some((rank(line)?, line))).max_by_key(|&(is_stated, _)| is_stated).map(|(_, line)| line)
 }
 
 /// Hashes the words of a line that have no digit.
@@ -119,13 +138,13 @@ impl Log {
     /// Returns the last line of a script that names an error, or else its last line. A stack trace may come before or after that line.
     pub(crate) fn last_error(&self, source: Source) -> Option<String> {
         let lines = self.last_lines(source, LONGEST_STACK_TRACE);
-        lines.iter().rfind(|line| names_error(line)).or(lines.last()).cloned()
+        clearest_error(lines.iter().map(String::as_str)).map(str::to_owned).or(lines.last().cloned())
     }
 
     /// Returns the last line of the server that names an error, among those in a time since the start of the boot.
     pub(crate) fn error_within(&self, time: RangeInclusive<Time>) -> Option<String> {
-        let mut lines = self.lines.iter().filter(|line| line.source == Source::Run && time.contains(&line.at));
-        lines.rfind(|line| names_error(&line.text)).map(|line| shortened(&line.text))
+        let lines = self.lines.iter().filter(|line| line.source == Source::Run && time.contains(&line.at));
+        clearest_error(lines.map(|line| line.text.as_str())).map(shortened)
     }
 
     fn last_lines(&self, source: Source, count: usize) -> Vec<String> {
@@ -194,5 +213,25 @@ impl Log {
             _ = writeln!(text, "{time:>11} {:<7} {}", line.source.name(), line.text);
         }
         text
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn colours_are_dropped_and_other_controls_are_shown() {
+        assert_eq!(printable(b"\x1b[31m\x1b[1;4mPOST\x1b[m 500\x1b[2J\r"), "POST 500\\u{1b}[2J");
+    }
+
+    #[test]
+    fn an_exception_is_quoted_rather_than_a_remark_on_it() {
+        let error = |text: &'static str| clearest_error(text.lines());
+        let log =
+            "KeyError: 1\nOperationalError: closed\n  raise Error: x\n(Background on this error at: a page)\nbye";
+        assert_eq!(error(log), Some("OperationalError: closed"));
+        assert_eq!(error("an error\na panic\nbye"), Some("a panic"));
+        assert_eq!(error("bye"), None);
     }
 }

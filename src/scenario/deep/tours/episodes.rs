@@ -261,7 +261,7 @@ impl Guide<'_, '_> {
 
     /// Makes an outage, and sends nothing after it until the file expects the system to be available again. So no request can
     /// clear a stale connection beforehand.
-    pub(super) fn test_recovery(&mut self, episode: Episode, load: LoadAfter) -> Flow {
+    pub(super) fn test_recovery(&mut self, episode: Episode, has_load_in_outage: bool, load: LoadAfter) -> Flow {
         self.episodes.push(episode);
         let victim = self.next_replica(episode.service);
         let effect = self.effect(episode, victim);
@@ -272,7 +272,7 @@ impl Guide<'_, '_> {
         self.await_open_operations(self.scenario.longest_timeout())?;
 
         let fault = self.start_fault(effect)?;
-        if self.dice.one_in(3) {
+        if has_load_in_outage {
             self.load_for(length)?;
         } else {
             self.wait(length)?;

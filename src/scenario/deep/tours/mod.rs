@@ -153,14 +153,18 @@ fn itinerary(scenario: &Scenario, plan: &TourPlan, seed: u64) -> Vec<Episode> {
     if plan.load_after.is_some() {
         let rank = |episode: &Episode| Attack::OUTAGES.iter().position(|&attack| attack == episode.attack);
         possible.retain(|episode| rank(episode).is_some());
-        possible.sort_by_key(rank);
+
+        // The outage of a service that others need breaks the most connections.
+        possible.sort_by_key(|episode| (scenario.services[episode.service].what.calls().len().min(1), rank(episode)));
     }
     if possible.is_empty() {
         return Vec::new();
     }
 
     if plan.load_after.is_some() {
-        return vec![possible[(plan.turn % possible.len() as u64) as usize]; FEW_EPISODES];
+        // Each of two outages comes once with load and once without.
+        let first = (plan.turn % possible.len() as u64) as usize * 2;
+        return [0, 0, 1, 1].map(|offset| possible[(first + offset) % possible.len()]).to_vec();
     }
 
     let has_script = scenario.hypothesis.clauses().iter().any(|it| it.what.judged_by.is_final_script());
@@ -194,8 +198,10 @@ impl Guide<'_, '_> {
         if let Some(load) = self.plan.load_after {
             // The last recovery has to be conclusive by itself. The earlier ones only add the failures of their first requests.
             let brief = LoadAfter { operations: load.operations.div_ceil(10), ..load };
-            earlier.iter().try_for_each(|&episode| self.test_recovery(episode, brief))?;
-            return self.test_recovery(last, load);
+            for (place, &episode) in earlier.iter().enumerate() {
+                self.test_recovery(episode, place.is_multiple_of(2), brief)?;
+            }
+            return self.test_recovery(last, false, load);
         }
 
         // Traffic after a fault may repair its damage, such as a stale cache, before the final checks see it.
