@@ -33,7 +33,11 @@ impl Excerpt {
         let lower = text.to_lowercase();
         let names_failure =
             ["error:", "exception:", "fail ", "fail:", "failed", "not ok", "panic:", "●", "✖", "expected"];
-        if self.failures.len() < QUOTED_FAILURES && names_failure.iter().any(|word| lower.contains(word)) {
+
+        // The name of a test that passes may mention a failure.
+        let is_pass = ["✔", "✓", "ok "].iter().any(|mark| lower.trim_start().starts_with(mark));
+        if self.failures.len() < QUOTED_FAILURES && !is_pass && names_failure.iter().any(|word| lower.contains(word))
+        {
             self.failures.push((self.count, shortened(text)));
         }
         self.last.push_back((self.count, shortened(text)));

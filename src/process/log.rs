@@ -154,9 +154,14 @@ impl Log {
         last.into_iter().take(count).rev().map(shortened).collect()
     }
 
-    /// Returns a sentence with the last lines of one script.
+    /// Returns a sentence with the last lines of one script. A long stack trace may have displaced its error, which then comes first.
     pub(crate) fn quote(&self, source: Source) -> String {
-        match self.last_lines(source, QUOTED_LINES).as_slice() {
+        let mut lines = self.last_lines(source, QUOTED_LINES);
+        if let Some(error) = self.last_error(source).filter(|error| !lines.contains(error)) {
+            lines.splice(..0, [error, "...".to_owned()]);
+        }
+
+        match lines.as_slice() {
             [] => format!("`{}` has printed nothing.", source.name()),
             lines => format!("The last lines of `{}` are:\n| {}", source.name(), lines.join("\n| ")),
         }
@@ -223,6 +228,14 @@ mod tests {
     #[test]
     fn colours_are_dropped_and_other_controls_are_shown() {
         assert_eq!(printable(b"\x1b[31m\x1b[1;4mPOST\x1b[m 500\x1b[2J\r"), "POST 500\\u{1b}[2J");
+    }
+
+    #[test]
+    fn a_quotation_keeps_the_error_above_a_long_stack_trace() {
+        let mut log = Log::default();
+        log.add(Time::ZERO, Source::Run, "TypeError: no prototype".to_owned());
+        (0..20).for_each(|frame| log.add(Time::ZERO, Source::Run, format!("    at frame {frame}")));
+        assert!(log.quote(Source::Run).contains("| TypeError: no prototype\n| ...\n|     at frame 10\n"));
     }
 
     #[test]

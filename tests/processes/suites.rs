@@ -41,6 +41,10 @@ fn crash_of_db() -> Value {
     json!({ "faults": [{ "crash": { "where": ["db-0"], "at": "1s", "for": "1s" } }] })
 }
 
+fn recovery() -> Value {
+    json!({ "hypothesis": { "after": { "within": "1s", "hold": [{ "availability": { "at_least": "100%" } }] } } })
+}
+
 /// A machine without any server, whose test has this body. It is paused from 1 s to 1.1 s.
 fn lone_test(body: &str) -> (Workspace, Value) {
     let workspace = Workspace::new();
@@ -94,7 +98,7 @@ fn failures_during_and_just_after_a_fault_are_only_counted() {
 
 #[test]
 fn a_hunt_tells_three_pools_apart() {
-    let after = json!({ "hypothesis": { "after": { "within": "2s", "hold": [{ "availability": { "at_least": "100%" } }] } } });
+    let after = recovery();
     let hunt = |pool: &str, goals: &Value, code: i32| {
         let (workspace, scenario) = application(pool);
         workspace.scenario(&merged(merged(scenario, in_turn("smoke")), goals.clone()));
@@ -134,9 +138,13 @@ fn data_that_an_interrupted_test_has_left_behind_blames_no_system_and_passes_no_
     let (workspace, scenario) = application("before-use");
     let body = "#!/bin/bash -e\nmkdir alice; read -t 2 answer < /dev/tcp/app/8000; [ $answer = ok ]; rmdir alice";
     workspace.script("ci/tests/smoke.sh", body);
-    workspace.scenario(&merged(merged(merged(scenario, crash_of_db()), in_turn("smoke")), json!({ "settle": "1s" })));
+    workspace.scenario(&merged(
+        merged(merged(scenario, crash_of_db()), in_turn("smoke")),
+        merged(recovery(), json!({ "settle": "1s" })),
+    ));
 
     assert_has(&workspace.explanations(3), &["A restart of app-0 did not help", "data that it has left behind"]);
+    assert_has(&workspace.run("run test.json", 3)[0], &["may be no fault of the system", "File exists"]);
     assert_has(&workspace.run("hunt test.json --seeds 0..2", 3)[0], &["perhaps by its own fault", "File exists"]);
 }
 

@@ -90,7 +90,7 @@ fn passed_test_note(run: &FinishedRun<'_>, test: &RepeatedTest) -> Option<String
     let unprovoked = of_load.iter().find(|it| !it.has_passed() && run.is_before_faults(it.ended));
     let verdict = match unprovoked {
         Some(first) => format!("One failed before any fault, at {}. {}", rounded_instant(first.ended), first.output),
-        None => "A test may fail under a fault, so that refutes nothing.".to_owned(),
+        None => "`test_passes` allows that, because a test may fail under a fault.".to_owned(),
     };
     Some(format!(
         "As the load, {failures} of {} of \"{}\" failed. {verdict}",

@@ -16,7 +16,7 @@ use crate::judge::scripts::judge_script;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::server_errors::with_server_errors;
 use crate::judge::stuck_calls::account_for_stuck_calls;
-use crate::judge::test_commands::judge_test;
+use crate::judge::test_commands::{account_for_own_failures, judge_test};
 use crate::judge::unfinished_work::account_for_unfinished_work;
 use crate::judge::{accounts, completeness, exits, observations};
 use crate::model::descriptor::JudgedBy;
@@ -86,6 +86,8 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
         }
         expectations.push((phase, judged.len() - earlier));
     }
+
+    account_for_own_failures(run, &mut judged);
 
     expectations.truncate(expectations.len() - scenario.context.audit_checks);
     let of_hypothesis = expectations.iter().map(|(_, count)| count).sum();

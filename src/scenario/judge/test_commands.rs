@@ -5,6 +5,7 @@ use partita_check::finding::{Finding, FindingSubject, Text, text};
 use partita_host::NodeId;
 use partita_store::commands::CommandRun;
 
+use crate::judge::lead::Judged;
 use crate::judge::server_errors::logged_errors;
 use crate::model::hypothesis::Clause;
 use crate::observe::aftermath::RepeatedTest;
@@ -32,6 +33,25 @@ pub(crate) fn judge_test(run: &FinishedRun<'_>, clause: &Clause) -> Finding {
 
     let subject = FindingSubject { name: Some(service.to_owned()), service: Some(service.to_owned()) };
     finding.of_check(&clause.what.name, clause.phase, text!("{} passes after the faults", quoted)).about(subject)
+}
+
+/// Withdraws the refutations that rest on failed commands, if a test may have failed by its own fault.
+pub(super) fn account_for_own_failures(run: &FinishedRun<'_>, judged: &mut [Judged]) {
+    let is_unexplained = |it: &Judged| it.finding.witness.anomaly.as_deref() == Some(UNEXPLAINED_FAILURE);
+    let Some(doubt) = judged.iter().find(|it| is_unexplained(it)).map(|it| it.finding.explanation.clone()) else {
+        return;
+    };
+    if run.scenario.clients.iter().all(|client| run.scenario.commands_of(client).is_empty()) {
+        return;
+    }
+
+    for Judged { finding, lead } in judged {
+        if matches!(finding.verdict.class(), Some(Class::Availability | Class::Latency)) {
+            let says = text!("The failed commands may be no fault of the system.").then(doubt.clone());
+            *finding = finding.clone().untested(says);
+            *lead = None;
+        }
+    }
 }
 
 fn obstacle(run: &FinishedRun<'_>) -> Text {
