@@ -47,7 +47,9 @@ pub(super) fn account_for_own_failures(run: &FinishedRun<'_>, judged: &mut [Judg
 
     for Judged { finding, lead } in judged {
         if matches!(finding.verdict.class(), Some(Class::Availability | Class::Latency)) {
-            let says = text!("The failed commands may be no fault of the system.").then(doubt.clone());
+            let says =
+                text!("The failed commands may be no fault of the system, because a test can meet its own old data.")
+                    .then(doubt.clone());
             *finding = finding.clone().untested(says);
             *lead = None;
         }
