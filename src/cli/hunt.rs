@@ -199,8 +199,8 @@ fn hunt_design(
     output: &mut Output<'_>,
 ) -> Result<ControlFlow<u8, DesignReport>, CommandError> {
     let (hunt, elapsed) = search(scenario, arguments, output)?;
-    let mut outcome =
-        HuntOutcome { arguments, report: HuntReport { scenario, hunt: &hunt }, elapsed, catch: None, doubt: None };
+    let report = HuntReport { scenario, hunt: &hunt };
+    let mut outcome = HuntOutcome { arguments, report, elapsed, catch: None, doubt: None, is_interrupted: false };
 
     let repeat = || match hunt.found.as_ref().zip(hunt.fingerprint.as_deref()) {
         // The failure is kept even after an interrupt.
@@ -238,6 +238,7 @@ fn hunt_design(
         Some(Err(error)) => return Err(CommandError::usage(format!("error: this scenario cannot run: {error}"))),
     }
 
+    outcome.is_interrupted = interrupted().load(Ordering::Relaxed);
     let text = outcome.text(&output.program, output.width);
     Ok(Continue(DesignReport { verdict: outcome.verdict(), text, document: outcome.document() }))
 }
@@ -383,13 +384,15 @@ struct HuntOutcome<'a> {
     catch: Option<Catch>,
     /// One of the inconclusive runs, if they decide the hunt.
     doubt: Option<Run>,
+    /// An interrupted hunt cannot pass: it has neither spent its budget nor checked that a seed repeats.
+    is_interrupted: bool,
 }
 
 impl HuntOutcome<'_> {
     fn verdict(&self) -> Verdict {
         match &self.catch {
             Some(catch) => catch.original.verdict,
-            None if self.report.hunt.is_inconclusive() => Verdict::Inconclusive,
+            None if self.is_interrupted || self.report.hunt.is_inconclusive() => Verdict::Inconclusive,
             None if self.report.scenario.doubt_about_hunt().is_some() => Verdict::Inconclusive,
             None => Verdict::Holds,
         }
@@ -465,6 +468,9 @@ impl HuntOutcome<'_> {
             Verdict::Holds => self.report.pass_line(seconds) + "\n\n",
             _ if hunt.has_unexplained_failure => {
                 format!("INCONCLUSIVE  A test has failed within {seeds}, but perhaps by its own fault.\n\n")
+            }
+            _ if self.is_interrupted => {
+                format!("INCONCLUSIVE  No failure in {seeds}, but the hunt was interrupted after {seconds}.\n\n")
             }
             _ if doubt.is_some() => {
                 format!("INCONCLUSIVE  No failure in {seeds}, but none of them judged the file's expectations.\n\n")

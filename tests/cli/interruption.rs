@@ -63,6 +63,23 @@ fn an_interrupted_hunt_keeps_its_failure() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn an_interrupted_hunt_does_not_pass() {
+    let folder = Folder::new("interrupted-pass").with("small.json", SMALL);
+    let has_run_seeds = |process: &Child| hears(process) && user_ticks(process) > 200;
+    folder.run("hunt small.json --seeds 0..20", 0);
+
+    let hunt = format!("hunt small.json --seeds {MANY} --jobs 1");
+    let printed = interrupted(&folder, &hunt, has_run_seeds);
+    assert!(printed.stdout.starts_with("INCONCLUSIVE  No failure in "), "{}", printed.stdout);
+    assert!(printed.stdout.contains("the hunt was interrupted"), "{}", printed.stdout);
+
+    let printed = interrupted(&folder, &format!("{hunt} --format json"), has_run_seeds);
+    let result: Value = serde_json::from_str(&printed.stdout).expect("JSON");
+    assert_eq!(result["verdict"], "inconclusive");
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_interrupted_review_reports_its_results_and_keeps_whole_ones() {
     // The many hops in front of the store make the review long.
     let mut design: Value = serde_json::from_str(REFUTED).expect("JSON");
