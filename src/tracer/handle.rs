@@ -9,6 +9,9 @@ use std::process::{self, Child, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use nix::errno::Errno;
+use nix::unistd;
+
 use crate::core_lease::CoreLease;
 use crate::protocol::{self, Command, Response};
 use crate::sys::takeover;
@@ -49,9 +52,10 @@ impl Responses {
 impl Read for Responses {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         while !self.is_cancelled() {
-            match self.socket.read(buffer) {
-                Err(error) if error.kind() == ErrorKind::WouldBlock => {}
-                result => return result,
+            // `UnixStream::read` calls `recv`, which the seccomp filter of a run with Rust programs denies.
+            match unistd::read(&self.socket, buffer) {
+                Err(Errno::EAGAIN) => {}
+                result => return Ok(result?),
             }
         }
         Err(ErrorKind::TimedOut.into())
