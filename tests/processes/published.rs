@@ -40,7 +40,9 @@ fn jetstream_loses_acknowledged_messages_with_the_power() {
 #[test]
 #[ignore = "the full tier: it needs MariaDB"]
 fn repeatable_read_of_mariadb_is_snapshot_isolation_only_with_its_setting() {
-    assert_reproduces("isolation.json", "isolation", r#"/services/db/process/settings/SNAPSHOT_ISOLATION="ON""#);
+    // InnoDB shows a commit before its log is on the disk, so with either setting a crash can take back what a reader has seen.
+    let twin = r#"/services/db/process/settings/SNAPSHOT_ISOLATION="ON" --set /services/db/process/crashes="none""#;
+    assert_reproduces("isolation.json", "isolation", twin);
 }
 
 #[test]
