@@ -48,10 +48,11 @@ fn is_of_partita(name: &str) -> bool {
     name == "partita" || name.starts_with("partita_")
 }
 
-/// For the method of a trait, this is the crate of the type.
+/// For a method, this is the crate of the type. A built-in type, as in `<bool>::then`, has none.
 fn crate_of(path: &str) -> Option<&str> {
     let (name, _) = path.trim_start_matches(['<', '&']).split_once("::")?;
-    (!name.starts_with('_') && !name.contains(' ')).then_some(name)
+    let is_identifier = name.chars().all(|letter| letter.is_alphanumeric() || letter == '_');
+    (is_identifier && !name.starts_with('_')).then_some(name)
 }
 
 fn functions_of(stack: &CallStack) -> Vec<String> {
