@@ -1,4 +1,4 @@
-"""What runs of production size cost with default flags, for one or more builds side by side. It needs Linux.
+"""What commands cost with default flags, for one or more builds side by side. It needs Linux.
 
     python3 benches/large.py PROGRAM... [--only WORD] [--turns N]
 
@@ -12,11 +12,16 @@ import os
 import statistics
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
-HERE = Path(__file__).parent
+HERE = Path(__file__).resolve().parent
 SHOP = str(HERE / "shop.json")
 TANDEM = str(HERE / "calls" / "tandem.json")
+SERVICES, DESIGN, RAFT, SIBLINGS, TINY = (
+    str(HERE / "commands" / f"{name}.json") for name in ("services", "design", "raft", "siblings", "tiny")
+)
+SHORT_SERVICES = [SERVICES, "--set", '/duration="15s"']
 
 QUEUES = "200,000 requests through three queues"
 COMMANDS = {
@@ -24,12 +29,24 @@ COMMANDS = {
     "a sweep of the shop, 16 seeds of 2 s": ["sweep", SHOP, "--set", '/duration="2s"', "--seeds", "0..16"],
     "an outage of 1,000 replicas behind 1,000": ["run", str(HERE / "fleet-down.json"), "--no-why"],
     QUEUES: ["run", TANDEM],
+    "2 million requests through three queues": ["run", TANDEM, "--set", '/duration="20000s"'],
+    "150,000 requests through six services": ["run", SERVICES],
+    "15 s of six services": ["run", *SHORT_SERVICES],
+    "15 s of six services, with a page": ["run", *SHORT_SERVICES, "--report", "page.html"],
+    "a review": ["weaknesses", DESIGN, "--jobs", "1"],
+    "a repair": ["weaknesses", DESIGN, "--repair", "repaired.json", "--jobs", "1"],
+    "a hunt of Raft": ["hunt", RAFT, "--seeds", "0..200", "--jobs", "1"],
+    "siblings": ["run", SIBLINGS],
+    "a sweep of 20,000 tiny seeds": ["sweep", TINY, "--seeds", "0..20000", "--jobs", "1"],
 }
 
 
 def measure(command: list[str]) -> tuple[float, float]:
     """Returns the seconds and the megabytes of a command, which has to reach a verdict."""
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process,
+    ):
         _, status, usage = os.wait4(process.pid, 0)
     if os.waitstatus_to_exitcode(status) not in (0, 1):
         sys.exit(f"no verdict: {' '.join(command)}")
@@ -53,7 +70,7 @@ def main() -> None:
 
     print("| what | program | processor time | memory |\n|---|---|---|---|")
     for what, words in COMMANDS.items():
-        commands = {program: [program, *words] for program in arguments.programs}
+        commands = {program: [str(Path(program).resolve()), *words] for program in arguments.programs}
         if what == QUEUES and importlib.util.find_spec("simpy"):
             commands["SimPy"] = [sys.executable, str(HERE / "costs" / "tandem.py"), "200000"]
         if arguments.only in what:

@@ -59,8 +59,7 @@ pub fn speed_rows() -> Vec<Row> {
         let turn = move || {
             per_unit(REQUESTS, || {
                 let latencies = run(&scenario, 1, is_recorded).metrics;
-                let sum: u64 = latencies.latencies().iter().map(|latency| latency.as_nanos()).sum();
-                check_latency(sum as f64 / 1e9 / latencies.answered() as f64);
+                check_latency(latencies.latencies().mean().expect("answers").as_nanos() as f64 / 1e9);
             })
         };
         let row = Row { turns: 5, ..Row::new(what, turn) };

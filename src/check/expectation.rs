@@ -281,9 +281,9 @@ impl Expectation {
 
     fn run_checker(&self, phase: Phase, evidence: &Evidence<'_>, end: &LiveReplicas) -> Finding {
         match *self {
-            Self::Availability { at_least } => evidence.availability(phase, at_least, UnservedDemand::default()),
+            Self::Availability { at_least } => evidence.availability(phase, at_least, &[], UnservedDemand::default()),
             Self::Latency { quantile, at_most } => {
-                evidence.latency(phase, (quantile, at_most), UnservedDemand::default())
+                evidence.latency(phase, (quantile, at_most), &[], UnservedDemand::default())
             }
             Self::Linearizable => {
                 let answer = match evidence.model {

@@ -1,10 +1,10 @@
-//! Availability and latency, exact: integers only, order statistics instead of buckets.
+//! Availability and latency, in integers only. Quantiles are order statistics of [`Latencies`].
 
 use std::borrow::Cow;
 
 use super::window::{Phase, Windows};
 use partita_kernel::Span;
-use partita_load::{History, Operation, Outcome};
+use partita_load::{Counted, History, Latencies, LatencyCounter, Outcome};
 
 /// The denominator of all ratios: 99.9% is 999,000,000.
 pub const BILLION: u64 = 1_000_000_000;
@@ -22,8 +22,8 @@ pub struct Metrics {
     pub fail: u64,
     /// How many had no known outcome.
     pub info: u64,
-    /// The latencies of the answered operations, from intended start to answer, in ascending order.
-    latencies: Vec<Span>,
+    /// The latencies of the answered operations, from intended start to answer.
+    latencies: Latencies,
 }
 
 /// The latencies that reports show; [`Span::MAX`] where the operation of that rank was never answered, `None`
@@ -45,40 +45,33 @@ pub struct Quantiles {
 impl Metrics {
     /// The metrics of a window.
     pub fn of(history: &History, windows: &Windows, phase: Phase) -> Self {
-        Self::in_phase(history.operations.iter(), windows, phase)
-    }
-
-    /// Returns the metrics of a window for the client with this index in the history.
-    pub fn of_client(history: &History, windows: &Windows, phase: Phase, client: u32) -> Self {
-        Self::in_phase(history.operations.iter().filter(|operation| operation.client == client), windows, phase)
+        Self::in_phase(Counted::all(history, &[]), windows, phase)
     }
 
     /// Returns the metrics of the operations that were due in a phase.
-    pub(super) fn in_phase<'a>(
-        operations: impl Iterator<Item = &'a Operation>,
-        windows: &Windows,
-        phase: Phase,
-    ) -> Self {
+    pub fn in_phase<'a>(operations: impl Iterator<Item = Counted<'a>>, windows: &Windows, phase: Phase) -> Self {
         Self::of_operations(operations.filter(|operation| windows.contains(phase, operation.intended)))
     }
 
     /// The metrics of some operations.
-    pub(super) fn of_operations<'a>(operations: impl Iterator<Item = &'a Operation>) -> Self {
+    pub(super) fn of_operations<'a>(operations: impl Iterator<Item = Counted<'a>>) -> Self {
         let mut metrics = Self::default();
+        let mut latencies = LatencyCounter::default();
+
         for operation in operations {
-            metrics.invoked += 1;
-            match operation.outcome {
-                Outcome::Ok(_) => metrics.ok += 1,
-                Outcome::No(_) => metrics.no += 1,
-                Outcome::Fail(_) => metrics.fail += 1,
-                Outcome::Info(_) => metrics.info += 1,
-            }
+            let of_outcome = match operation.outcome {
+                Outcome::Ok(_) => &mut metrics.ok,
+                Outcome::No(_) => &mut metrics.no,
+                Outcome::Fail(_) => &mut metrics.fail,
+                Outcome::Info(_) => &mut metrics.info,
+            };
+            *of_outcome += operation.count();
+            metrics.invoked += operation.count();
             if operation.outcome.is_answered() {
-                metrics.latencies.push(operation.completed.since(operation.intended));
+                operation.add_latencies_to(&mut latencies);
             }
         }
-        metrics.latencies.sort_unstable();
-        metrics
+        Self { latencies: latencies.finish(), ..metrics }
     }
 
     /// Also counts a number of operations that never started, as failed.
@@ -100,16 +93,15 @@ impl Metrics {
         (self.invoked > 0).then(|| share_of(self.answered(), self.invoked))
     }
 
-    /// Returns a quantile of latency (in parts per billion, at most [`BILLION`]) as an exact order statistic. An
+    /// Returns a quantile of latency (in parts per billion, at most [`BILLION`]) as an order statistic. An
     /// unanswered operation counts as infinitely slow.
     pub fn latency(&self, quantile: u64) -> Option<Span> {
         let rank = share(self.invoked, quantile.min(BILLION)).max(1);
-        let index = usize::try_from(rank - 1).ok()?;
-        (self.invoked > 0).then(|| self.latencies.get(index).copied().unwrap_or(Span::MAX))
+        (self.invoked > 0).then(|| self.latencies.get(rank - 1).unwrap_or(Span::MAX))
     }
 
-    /// Returns the latencies of the answered operations, from intended start to answer, in ascending order.
-    pub fn latencies(&self) -> &[Span] {
+    /// Returns the latencies of the answered operations, from intended start to answer.
+    pub const fn latencies(&self) -> &Latencies {
         &self.latencies
     }
 
@@ -122,11 +114,6 @@ impl Metrics {
             p999: self.latency(BILLION / 1000 * 999),
             max: self.latency(BILLION),
         }
-    }
-
-    /// How many took longer than `limit`, unanswered ones included.
-    pub fn slower_than(&self, limit: Span) -> u64 {
-        self.invoked - self.latencies.partition_point(|&latency| latency <= limit) as u64
     }
 }
 
@@ -206,9 +193,8 @@ mod tests {
     }
 
     fn with(latencies: &[u64], unanswered: u64) -> Metrics {
-        let mut latencies: Vec<Span> = latencies.iter().map(|&ms| Span::from_millis(ms)).collect();
-        latencies.sort_unstable();
-        let ok = latencies.len() as u64;
+        let latencies: Latencies = latencies.iter().map(|&ms| Span::from_millis(ms)).collect();
+        let ok = latencies.count();
         Metrics { invoked: ok + unanswered, ok, info: unanswered, latencies, ..Metrics::default() }
     }
 
@@ -236,9 +222,10 @@ mod tests {
             quantile in 1..=BILLION, limit in 0u64..20,
         ) {
             let metrics = with(&latencies, unanswered);
+            let slower = unanswered + latencies.iter().filter(|&&latency| latency > limit).count() as u64;
             let limit = Span::from_millis(limit);
             if let Some(latency) = metrics.latency(quantile) {
-                let slow = u128::from(metrics.slower_than(limit)) * u128::from(BILLION);
+                let slow = u128::from(slower) * u128::from(BILLION);
                 let enough = slow <= u128::from(metrics.invoked) * u128::from(BILLION - quantile);
                 prop_assert_eq!(latency <= limit, enough);
             }

@@ -6,7 +6,7 @@ use super::metrics::Metrics;
 use super::staleness::freshness;
 use partita_host::{DropCause, Tag};
 use partita_kernel::{Arrange, Fact, Record, Span, Time, Trace};
-use partita_load::{History, Operation};
+use partita_load::{Counted, History, Operation};
 
 /// One slice of a run's time.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,7 +32,7 @@ pub fn series(history: &History, width: Span) -> Vec<Slice> {
     let slice = |number: u64| {
         let (mine, later) = rest.split_at(rest.partition_point(|operation| slice_of(operation) <= number));
         rest = later;
-        let metrics = Metrics::of_operations(mine.iter().copied());
+        let metrics = Metrics::of_operations(mine.iter().copied().map(Counted::One));
         Slice { start: Time::from_nanos(number * width), metrics, reads: 0, stale_reads: 0 }
     };
     let mut slices: Vec<_> = (0..slices).map(slice).collect();
@@ -109,21 +109,22 @@ const PREFERRED: [u64; 10] = [100, 125, 160, 200, 250, 315, 400, 500, 630, 800];
 pub fn histogram(metrics: &Metrics) -> Histogram {
     let latencies = metrics.latencies();
     let never = metrics.invoked - metrics.answered();
-    let (Some(&least), Some(&most)) = (latencies.first(), latencies.last()) else {
+    let (Some(shortest), Some(longest)) = (latencies.get(0), latencies.get(latencies.count().saturating_sub(1)))
+    else {
         return Histogram { never, ..Histogram::default() };
     };
-    let (least, most) = (least.as_nanos().max(100), most.as_nanos().max(100));
+    let (least, most) = (shortest.as_nanos().max(100), longest.as_nanos().max(100));
     let all = (0..18).flat_map(|power| PREFERRED.map(|bound| bound.saturating_mul(10u64.saturating_pow(power))));
     let all: Vec<u64> = all.collect();
     let first = all.partition_point(|&bound| bound <= least) - 1;
     let last = all.partition_point(|&bound| bound <= most).min(all.len() - 1);
     let mut bounds: Vec<_> = all[first..=last].iter().map(|&bound| Span::from_nanos(bound)).collect();
-    let below = |bound: Span| latencies.partition_point(|&latency| latency < bound) as u64;
+    let below = |bound: Span| latencies.counts().take_while(|it| it.0 < bound).map(|(_, count)| count).sum::<u64>();
     let mut counts: Vec<_> = bounds.windows(2).map(|pair| below(pair[1]) - below(pair[0])).collect();
     if let (Some(bound), Some(count)) = (bounds.first_mut(), counts.first_mut()) {
         // Latencies below the smallest bound go into the first bucket.
         *count += below(*bound);
-        *bound = Span::from_nanos(bound.as_nanos().min(latencies[0].as_nanos()));
+        *bound = shortest.min(*bound);
     }
     Histogram { bounds, counts, never }
 }
@@ -167,7 +168,7 @@ mod tests {
             prop_assert!(bounds.windows(2).all(|pair| pair[0] < pair[1]));
             prop_assert_eq!(bounds.len(), counts.len() + usize::from(!counts.is_empty()));
             for (pair, &count) in bounds.windows(2).zip(&counts) {
-                let inside = metrics.latencies().iter().filter(|&&latency| pair[0] <= latency && latency < pair[1]);
+                let inside = metrics.latencies().counts().filter(|&(latency, _)| pair[0] <= latency && latency < pair[1]);
                 prop_assert_eq!(inside.count() as u64, count);
             }
         }

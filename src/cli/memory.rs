@@ -1,16 +1,19 @@
 //! What commands do about memory: they warn of a large run before it starts, and say which records it has left out.
 
+use std::borrow::Cow;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use partita_check::Verdict;
 use partita_explore::quietly;
 use partita_host::End;
-use partita_scenario::{Needs, Run, Scenario};
+use partita_scenario::{Folding, Needs, Run, Scenario};
 
 use super::ending::interrupted;
 use super::output::{CommandError, Output};
 use super::progress::watched;
+
+const REPEATING: &str = "repeating the run to find the causes";
 
 /// Prints the warning for the largest of some scenarios, if any has one.
 pub(super) fn warn<'s>(scenarios: impl IntoIterator<Item = &'s Scenario>, seed: u64, output: &mut Output<'_>) {
@@ -20,9 +23,44 @@ pub(super) fn warn<'s>(scenarios: impl IntoIterator<Item = &'s Scenario>, seed: 
     }
 }
 
-/// Makes a watched run with the wanted records, as far as they fit. If the requests are not among them, a long run records them only
-/// in a repeat, when an expectation does not hold.
+/// Makes a watched run with the wanted records, as far as they fit. If the requests are not among them, a long run folds its history
+/// if it can, and records the requests only in a repeat, when an expectation does not hold.
 pub(super) fn run_within_limit(
+    scenario: &Scenario,
+    seed: u64,
+    needs: Needs<'_>,
+    output: &mut Output<'_>,
+) -> Result<(Run, Duration), CommandError> {
+    if needs.requests {
+        return run_with_history(scenario, seed, needs, output);
+    }
+    let Cow::Owned(folded) = scenario.folded(Folding::SHORT_REPORT) else {
+        return run_with_history(scenario, seed, needs, output);
+    };
+
+    let (mut run, elapsed) = watched(&folded, seed, needs)?;
+    if run.verdict == Verdict::Holds
+        || run.ended_early == Some(End::MemorySpent)
+        || interrupted().load(Ordering::Relaxed)
+    {
+        return Ok((run, elapsed));
+    }
+
+    let forecast = quietly(|| scenario.forecast(seed));
+    if let Some(note) = forecast.note_on_hopeless_requests() {
+        run.note_missing_record(note);
+        return Ok((run, elapsed));
+    }
+    if forecast.is_long() {
+        output.hint(REPEATING);
+    }
+
+    // The folded run has its verdict even if the whole history does not fit.
+    let (explained, _) = watched(scenario, seed, Needs { requests: true, ..needs })?;
+    Ok((if explained.ended_early == Some(End::MemorySpent) { run } else { explained }, elapsed))
+}
+
+fn run_with_history(
     scenario: &Scenario,
     seed: u64,
     needs: Needs<'_>,
@@ -42,7 +80,7 @@ pub(super) fn run_within_limit(
         if let Some(note) = hopeless {
             run.note_missing_record(note);
         } else if run.ended_early.is_none() {
-            output.hint("repeating the run to find the causes");
+            output.hint(REPEATING);
             drop(run);
             (run, _) = watched(scenario, seed, Needs { requests: true, ..needs })?;
         }

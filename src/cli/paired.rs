@@ -116,9 +116,9 @@ pub(super) fn paired(
 
     // The two sides of a point follow each other.
     let points: Vec<_> = one.points.into_iter().zip(other.points).flat_map(<[_; 2]>::from).collect();
-    memory::warn(points.iter().map(|point| &point.scenario), seeds.start, output);
     let recheck_one_in = effort.recheck_one_in();
     let sweep = Sweep { recheck_one_in, ..Sweep::new(points, seeds.clone()) };
+    memory::warn(sweep.scenarios().iter().map(AsRef::as_ref), seeds.start, output);
     many::bounded(&sweep)?;
     let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Comparison, false, output);
     let folder = options.out.as_ref().map(open).transpose()?;

@@ -165,7 +165,7 @@ impl RunArguments {
 /// answer describes a whole run.
 fn keep_part(files: RunFiles<'_>, run: &Run, elapsed: Duration, output: &mut Output<'_>) -> u8 {
     let RunFiles { scenario, arguments, .. } = files;
-    let operations = counted(run.history().operations.len(), "operation");
+    let operations = counted(run.history().operations.len() + run.recording.folded().count() as usize, "operation");
     output.hint(&format!("interrupted after {operations}: {}", how_far(run.simulated, scenario.duration)));
     let paths = files.write(run, Some(elapsed), true, output);
     if !paths.is_empty() {

@@ -109,7 +109,6 @@ pub(super) fn sweep(registry: &Registry, arguments: &SweepArguments, output: &mu
         ));
     };
     warnings.iter().for_each(|warnings| output.warn(warnings));
-    memory::warn(points.iter().map(|point| &point.scenario), seeds.start, output);
     let is_open =
         [(arguments.until_width.is_some(), "--until-width"), (arguments.until_plateau.is_some(), "--until-plateau")];
     if let Some((_, name)) = is_open.into_iter().find(|&(is_asked, _)| is_asked && points.len() > 1) {
@@ -127,6 +126,7 @@ pub(super) fn sweep(registry: &Registry, arguments: &SweepArguments, output: &mu
         detail: Detail { bucket_ns, requests: arguments.requests },
         is_exported: arguments.out.is_some(),
     };
+    memory::warn(sweep.scenarios().iter().map(AsRef::as_ref), sweep.seeds.start, output);
     bounded(&sweep)?;
     let (header, cluster) = (header(arguments, &sweep, changes, plotted), &arguments.cluster);
     // A sweep that stops early may have far more seeds than it will run.

@@ -37,7 +37,9 @@ pub(super) fn validate(registry: &Registry, arguments: &ValidateArguments, outpu
         match files::scenario(registry, name, &arguments.changes) {
             Ok(scenario) => {
                 output.warn(&scenario.warnings);
-                let memory = quietly(|| scenario.forecast(scenario.seed)).warning();
+                let memory =
+                    quietly(|| scenario.folded(partita_scenario::Folding::SHORT_REPORT).forecast(scenario.seed))
+                        .warning();
                 memory.into_iter().for_each(|says| output.hint(&format!("warning: {name}: {says}")));
                 remark(name, &scenario).into_iter().for_each(|says| output.hint(&says));
                 output.say(&format!("{name}: ok\n"));

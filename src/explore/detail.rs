@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use partita_check::Phase;
 use partita_kernel::{Arrange, Span, Time};
-use partita_load::Outcome;
+use partita_load::{LatencyCounter, Outcome};
 use partita_scenario::Run;
 
 use super::latencies::{Counts, counted};
@@ -44,7 +44,7 @@ pub struct Bucket {
 
 /// Returns a run's buckets, from time 0 to the intended start of its last operation, warm-up included.
 pub(super) fn series(run: &Run, width: Span) -> Vec<Bucket> {
-    let mut buckets: Vec<(Bucket, Vec<Span>)> = Vec::new();
+    let mut buckets: Vec<(Bucket, LatencyCounter)> = Vec::new();
     for operation in run.load_operations() {
         let place = (operation.intended.since(Time::ZERO).as_nanos() / width.as_nanos().max(1)) as usize;
         if buckets.len() <= place {
@@ -57,7 +57,8 @@ pub(super) fn series(run: &Run, width: Span) -> Vec<Bucket> {
             latencies.push(operation.completed.since(operation.intended));
         }
     }
-    let filled = |(bucket, latencies)| Bucket { latencies: counted(latencies), ..bucket };
+    let filled =
+        |(bucket, latencies): (Bucket, LatencyCounter)| Bucket { latencies: counted(&latencies.finish()), ..bucket };
     buckets.into_iter().map(filled).collect()
 }
 
@@ -117,18 +118,18 @@ pub struct WithinRun {
 /// The mean latency of the answered operations, in nanoseconds, and the availability, in parts per billion; each without the
 /// warm-up, and `None` where there are too few operations for batches.
 pub(super) fn within_run(run: &Run) -> [Option<WithinRun>; 2] {
-    let measured = |operation: &&partita_load::Operation| run.windows.contains(Phase::Always, operation.intended);
-    let mut operations: Vec<_> = run.load_operations().iter().filter(measured).collect();
-    operations.arrange_by_key(|operation| operation.intended);
-    let answered = operations.iter().filter(|operation| operation.outcome.is_answered());
-    let latencies: Vec<f64> =
-        answered.map(|operation| operation.completed.since(operation.intended).as_nanos() as f64).collect();
-    let mut due: Vec<_> = operations.iter().map(|it| (it.intended, it.outcome.is_answered())).collect();
-    due.extend(run.overdue.iter().map(|&(_, at)| (at, false)));
-    due.arrange_by_key(|&(at, _)| at);
-    let served: Vec<f64> = due.into_iter().map(|(_, is_answered)| if is_answered { 1e9 } else { 0.0 }).collect();
-    [latencies, served].map(|observations| {
-        let (mean, error) = batch_means(&observations)?;
+    let folded = run.recording.folded();
+    let started =
+        run.load_operations().iter().map(|it| (it.intended, it.outcome.is_answered().then(|| it.latency())));
+    let mut later: Vec<_> = started.chain(run.overdue.iter().map(|&(_, due)| (due, None))).collect();
+    later.retain(|&(due, _)| due >= folded.until() && run.windows.contains(Phase::Always, due));
+    later.arrange_by_key(|&(due, _)| due);
+
+    let mut series = folded.series.clone();
+    later.into_iter().for_each(|(_, latency)| series.push(latency));
+
+    [series.latencies, series.served].map(|observations| {
+        let (mean, error) = batch_means(&observations.means())?;
         Some(WithinRun { mean: mean as u64, error: error as u64 })
     })
 }

@@ -160,7 +160,7 @@ impl Fingerprint {
             digest: run.digest().value(),
             verdict: (run.verdict, run.checks.clone()),
             history: hash_of(run.history()),
-            metrics: (stable_hash(&(counts, metrics.latencies())), run.census.clone()),
+            metrics: (stable_hash(&(counts, Vec::from_iter(metrics.latencies().counts()))), run.census.clone()),
             final_state: run.final_state,
             end: (run.ended_early.clone(), run.simulated),
             refusal: match &run.ended_early {

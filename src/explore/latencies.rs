@@ -74,15 +74,14 @@ impl Latencies {
 
 /// Counts latencies in the same buckets as a histogram would. For the few operations of one run, sorting is cheaper
 /// than scanning a histogram.
-pub(super) fn counted(mut latencies: Vec<Span>) -> Counts {
-    latencies.sort_unstable();
+pub(super) fn counted(latencies: &partita_load::Latencies) -> Counts {
     let to_three_digits = Latencies::default().answered;
     let mut counts = Counts::new();
-    for latency in latencies {
+    for (latency, times) in latencies.counts() {
         let latency = to_three_digits.highest_equivalent(latency.as_nanos());
         match counts.last_mut() {
-            Some((last, count)) if *last == latency => *count += 1,
-            _ => counts.push((latency, 1)),
+            Some((last, count)) if *last == latency => *count += times,
+            _ => counts.push((latency, times)),
         }
     }
     counts

@@ -280,7 +280,7 @@ impl Row {
                 .collect(),
             latency,
             served,
-            latencies: counted(metrics.latencies().to_vec()),
+            latencies: counted(metrics.latencies()),
             warm_up_ns: detail.is_asked().then(|| warm_up(run)),
             series: detail.bucket_ns.map_or_else(Vec::new, |width| series(run, Span::from_nanos(width))),
             requests: if detail.requests { requests(run) } else { Vec::new() },

@@ -5,6 +5,7 @@
 //!
 //! Each run builds its simulation anew. That takes less than 1% of a short run, and no state leaks into the next.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
 use std::ops::{ControlFlow, Range};
@@ -12,7 +13,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_check::Verdict;
 use partita_kernel::{Draw, Span, SplitMix64};
-use partita_scenario::{Needs, Run, RunError, Scenario};
+use partita_scenario::{Folding, Needs, Run, RunError, Scenario};
 
 use super::detail::Detail;
 use super::determinism::{Difference, recheck};
@@ -151,8 +152,8 @@ impl Sweep {
     ) -> Result<(), SweepError> {
         let has_series = self.is_exported && self.has_room_for_replica_series();
         let series_width = if has_series { self.detail.bucket_ns.map(Span::from_nanos) } else { None };
-        let scenarios = self.points.iter().map(|point| &point.scenario);
-        let pool = Pool::new(jobs, scenarios, || cancel.load(Ordering::Relaxed));
+        let scenarios = self.scenarios();
+        let pool = Pool::new(jobs, scenarios.iter().map(AsRef::as_ref), || cancel.load(Ordering::Relaxed));
         let indexes = (0..self.len()).map(|turn| self.in_turn(turn));
         let missing = indexes.filter(|index| self.shard.has(*index) && !done.contains(index));
 
@@ -198,11 +199,21 @@ impl Sweep {
         of_one_seed.saturating_mul(self.seeds_per_point()) <= Self::MOST_REPLICA_BUCKETS
     }
 
+    /// Returns the scenario of each point as it is run.
+    pub fn scenarios(&self) -> Vec<Cow<'_, Scenario>> {
+        (0..self.points.len()).map(|point| self.scenario(point)).collect()
+    }
+
+    fn scenario(&self, point: usize) -> Cow<'_, Scenario> {
+        let scenario = &self.points[point].scenario;
+        if self.detail.is_asked() { Cow::Borrowed(scenario) } else { scenario.folded(Folding::FIGURES) }
+    }
+
     /// Makes the run with the given index. With a `series_width`, it samples the replicas in such buckets.
     fn one(&self, index: u64, series_width: Option<Span>) -> Result<Row, SweepError> {
         let seeds = self.seeds_per_point();
         let (point, seed) = ((index / seeds) as usize, self.seeds.start + index % seeds);
-        let scenario = &self.points[point].scenario;
+        let scenario = &*self.scenario(point);
         let is_rechecked = self.is_rechecked(seed);
 
         // Real processes show neither their load nor their objects.

@@ -34,8 +34,8 @@ impl Core {
         let (node, key) = (NodeId(service), key.unwrap_or(NO_KEY));
         let fates = FateKey::new(self.seed, purpose).of(self.part(node).name_hash).link(key.session, key.number);
         let earlier_draws = if key == NO_KEY {
-            // All places of a service would share one list of fields.
-            self.keys.get_mut().update((fates.draw(place), 0), 0, |times| times + 1)
+            let times = self.keys.get_mut().unkeyed_draws.get_or_default(fates.draw(place));
+            std::mem::replace(times, *times + 1)
         } else {
             // The counts of attempts have field 0.
             let field = (stable_hash(&(purpose.id(), service, place)) as u32).max(1);

@@ -124,6 +124,12 @@ pub trait Node: Clone + 'static {
         None
     }
 
+    /// Lists the idempotency keys that the node may still use, apart from those of [`Self::requests_in_progress`].
+    #[doc(hidden)]
+    fn keys_of_background_work(&self) -> Vec<crate::IdempotencyKey> {
+        Vec::new()
+    }
+
     /// Lists the unanswered requests that the node may still pass on, even if their callers have given up. The checks of the final
     /// state wait for them, because a late retry can double a write. The default lists none.
     fn requests_in_progress(&self) -> Vec<(&Request, &Terms)> {

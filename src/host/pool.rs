@@ -47,6 +47,11 @@ impl<T> Pool<T> {
         self.len
     }
 
+    /// The largest number of values that it has had at once.
+    pub(crate) const fn capacity(&self) -> usize {
+        self.slots.len()
+    }
+
     #[cold]
     fn add_slot(&mut self) {
         assert!(self.free < u32::MAX as usize, "fewer values on their way than event slots");

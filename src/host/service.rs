@@ -77,6 +77,7 @@ pub(crate) trait ErasedService {
     fn observe(&self, node: NodeId, view: &mut View);
     fn waiting_tasks(&self, node: NodeId) -> Option<String>;
     fn requests_in_progress(&self, node: NodeId) -> Vec<(&Request, &crate::Terms)>;
+    fn keys_of_background_work(&self, node: NodeId) -> Vec<crate::IdempotencyKey>;
     fn guards(&self, node: NodeId, now: Time) -> Vec<GuardAccount>;
     /// Returns the applied requests in order, as far as a watch knows them.
     fn applied(&self) -> Cow<'_, [Request]>;
@@ -330,6 +331,10 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
 
     fn requests_in_progress(&self, node: NodeId) -> Vec<(&Request, &crate::Terms)> {
         self.nodes[self.local(node)].as_ref().map_or_else(Vec::new, Node::requests_in_progress)
+    }
+
+    fn keys_of_background_work(&self, node: NodeId) -> Vec<crate::IdempotencyKey> {
+        self.nodes[self.local(node)].as_ref().map_or_else(Vec::new, Node::keys_of_background_work)
     }
 
     fn guards(&self, node: NodeId, now: Time) -> Vec<GuardAccount> {

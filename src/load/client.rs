@@ -8,7 +8,7 @@ use partita_host::{
     Activity, CallError, CallId, CausalContext, Directory, EndpointId, GuardAccount, Headers, IdempotencyKey, Key,
     NodeId, ReadPreference, Reply, Request, SpanId, Terms, Value,
 };
-use partita_kernel::{Sampler, Span, SplitMix64, StreamClash, Streams, Time, stable_hash};
+use partita_kernel::{Sampler, Span, SplitMix64, StreamClash, Streams, Table, Time, stable_hash};
 
 use super::guarded::GuardedCalls;
 use super::operations::seen;
@@ -47,13 +47,13 @@ pub(super) struct Client {
     pub(super) schedule: Option<Arc<RateSchedule>>,
     /// How many sessions it may have.
     limit: usize,
-    sessions: ClientSessions,
+    pub(super) sessions: ClientSessions,
     /// The sessions that can take any operation.
     free: BTreeSet<u32>,
     /// Operations that wait for any session.
     waiting: VecDeque<Planned>,
     /// The last value that the client has seen of each object.
-    seen: BTreeMap<Key, Value>,
+    seen: Table<u64, Value>,
     /// The latest causal context of each object.
     contexts: BTreeMap<Key, CausalContext>,
     /// The number of the next session that it opens, unique in the run.
@@ -130,7 +130,7 @@ impl Client {
             sessions: ClientSessions::default(),
             free: BTreeSet::new(),
             waiting: VecDeque::new(),
-            seen: BTreeMap::new(),
+            seen: Table::new(),
             contexts: BTreeMap::new(),
             next_session: u64::from(index) << SESSION_BITS,
             is_down: false,
@@ -189,6 +189,15 @@ impl Client {
     /// The requests of the operations under way.
     pub(super) fn open_requests(&self) -> impl Iterator<Item = &Request> {
         self.sessions.iter().filter_map(|session| Some(&session.running.as_ref()?.planned.request))
+    }
+
+    /// Returns the earliest due time among the operations that may count, and that have not ended.
+    pub(super) fn first_unfinished(&self) -> Option<Time> {
+        let overdue = self.lost.iter().filter(|(planned, lost)| lost.since(planned.at) > self.timeout);
+        let of_sessions = self.sessions.iter().flat_map(|session| {
+            session.running.iter().map(|running| &running.planned).chain(session.waiting.front())
+        });
+        of_sessions.chain(self.waiting.front()).chain(overdue.map(|(planned, _)| planned)).map(|it| it.at).min()
     }
 
     /// Multiplies the timeout of later operations. In new sessions, one attempt may take all of it.
@@ -306,13 +315,14 @@ impl Client {
     /// Notes that the session's operation is sent to a node, and returns the request and its terms.
     pub(super) fn contact(&mut self, place: u32, to: NodeId) -> Option<(Request, Terms)> {
         let session = self.sessions.get_mut(place)?;
+        let key = session.key();
         let running = session.running.as_mut()?;
         running.contacts.push(to);
         running.replica = Some(to);
         let (OperationStep { request, seen, .. }, answers) = (&running.step, running.planned.answers);
         let usual = if request.is_read() { self.answers.read } else { self.answers.write };
         let terms = Terms {
-            idempotency: Some(IdempotencyKey { session: session.id, number: session.began }),
+            idempotency: Some(key),
             answers: answers.or(usual),
             seen: seen.clone().or_else(|| request.key().and_then(|key| self.contexts.get(&key).cloned())),
         };
@@ -353,8 +363,7 @@ impl Client {
         self.guarded.iter_mut().flat_map(GuardedCalls::take_withheld).filter_map(
             move |(place, callee, is_own_limit)| {
                 let session = sessions.get(place)?;
-                let key = IdempotencyKey { session: session.id, number: session.began };
-                session.running.as_ref()?.step.request.is_read().then_some((key, callee, is_own_limit))
+                session.running.as_ref()?.step.request.is_read().then_some((session.key(), callee, is_own_limit))
             },
         )
     }
@@ -370,10 +379,10 @@ impl Client {
     fn fill_in(&self, request: &mut Request) {
         match request {
             Request::CompareAndSet { key, expected, .. } => {
-                *expected = self.seen.get(key).cloned().unwrap_or_default();
+                *expected = self.seen.get(key.0).cloned().unwrap_or_default();
             }
             Request::Release { key, token } => {
-                if let Some(&Value::Int(given)) = self.seen.get(key) {
+                if let Some(&Value::Int(given)) = self.seen.get(key.0) {
                     *token = given;
                 }
             }
@@ -445,7 +454,7 @@ impl Client {
         if let Outcome::Ok(found) | Outcome::No(found) = &ended.outcome {
             let took_effect = matches!(ended.outcome, Outcome::Ok(_));
             if let Some((key, value)) = seen(&ended.planned.request, took_effect, found) {
-                self.seen.insert(key, value.clone());
+                self.seen.insert(key.0, value.clone());
             }
         }
         Some(Reaction::End(Box::new(ended)))

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use partita_call::{Attempt, Balance, Directive, Guard, Ticket};
 use partita_host::{
-    Activity, CallError, CausalContext, EndpointId, GuardAccount, NodeId, ReadPreference, Reply, Request, Simulation,
-    SpanOutcome, class,
+    Activity, CallError, CausalContext, EndpointId, GuardAccount, IdempotencyKey, NodeId, ReadPreference, Reply,
+    Request, Simulation, SpanOutcome, class,
 };
 use partita_kernel::{Gather, Sampler, Span, Streams, Time, stable_hash};
 
@@ -348,7 +348,7 @@ impl Load {
         self.open
     }
 
-    /// How many operations have ended.
+    /// How many operations have ended, without the folded ones.
     pub const fn ended(&self) -> usize {
         self.recording.ended()
     }
@@ -358,6 +358,17 @@ impl Load {
         let ended = self.recording.history.operations.iter().map(|operation| (operation.client, &operation.request));
         let clients = (0..).zip(&self.clients);
         ended.chain(clients.flat_map(|(index, client)| client.open_requests().map(move |request| (index, request))))
+    }
+
+    /// For each session: the key of the operation that it runs.
+    pub fn open_keys(&self) -> impl Iterator<Item = Option<IdempotencyKey>> {
+        self.clients.iter().flat_map(|client| client.sessions.keys())
+    }
+
+    /// Returns the recording so far, and the time before which it has every operation that was due and counts.
+    pub fn recording_to_fold(&mut self, now: Time) -> (&mut Recording, Time) {
+        let complete_until = self.clients.iter().filter_map(Client::first_unfinished).fold(now, Time::min);
+        (&mut self.recording, complete_until)
     }
 
     /// The work of the guards of all clients.

@@ -2,7 +2,7 @@
 
 use partita_call::Reason;
 use partita_host::{Request, Value};
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 
 /// How an operation ended (Jepsen's outcomes: ok, fail, info).
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -87,6 +87,13 @@ impl History {
 }
 
 impl Operation {
+    /// Returns the time from its intended start until it ended.
+    #[inline]
+    #[must_use]
+    pub fn latency(&self) -> Span {
+        self.completed.since(self.intended)
+    }
+
     /// Whether this and another operation belong to one series: dequeues by one session that share one interval and ran in the
     /// order of their numbers. Their times within the interval are unknown. Only imported histories have such a series (a drain);
     /// otherwise a session has one operation at a time.

@@ -8,7 +8,7 @@ use partita_kernel::{Arrange, Span, Time, permute};
 use super::by_client::OperationsByClient;
 use super::plan::Planned;
 use super::session::EndedOperation;
-use super::{History, Operation, ScriptedOperation};
+use super::{Counted, FoldedGroup, FoldedHistory, History, Operation, ScriptedOperation};
 
 /// The history of a run, and what else is known of its operations.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -32,6 +32,8 @@ pub struct Recording {
     pub(super) omits_details: bool,
     /// Whether `keys` stays empty.
     pub(super) omits_keys: bool,
+    /// The operations that the history lacks. Only Partita's own commands let a run fold any.
+    folded: FoldedHistory,
     by_client: OperationsByClient,
     unstarted: Vec<UnstartedOperation>,
     /// The endpoints of the operations that have one, by client and number.
@@ -205,6 +207,53 @@ impl Recording {
     /// Returns the operations of a client in the order of the history, each with its index.
     pub fn operations_of(&self, client: u32) -> impl Iterator<Item = (usize, &Operation)> + Clone {
         self.by_client.of(client).map(|index| (index, &self.history.operations[index]))
+    }
+
+    /// Returns the operations that the history lacks.
+    pub const fn folded(&self) -> &FoldedHistory {
+        &self.folded
+    }
+
+    /// Returns the folded operations of a client.
+    pub fn folded_of(&self, client: u32) -> impl Iterator<Item = &FoldedGroup> + Clone {
+        self.folded.groups.iter().filter(move |group| group.example.client == client)
+    }
+
+    /// Returns all operations of a client, whether they are folded or not.
+    pub fn counted_of(&self, client: u32) -> impl Iterator<Item = Counted<'_>> + Clone {
+        let kept = self.operations_of(client).map(|(_, operation)| Counted::One(operation));
+        kept.chain(self.folded_of(client).map(Counted::Group))
+    }
+
+    /// Returns the folded operations, for the caller that adds to them.
+    pub const fn folded_mut(&mut self) -> &mut FoldedHistory {
+        &mut self.folded
+    }
+
+    /// Removes the operations that were added to the folded ones. The recording is unfinished, and has neither details nor keys.
+    pub fn remove_folded(&mut self, is_folded: &[bool]) {
+        assert!(self.omits_details && self.omits_keys && is_folded.len() == self.ended());
+
+        let examples = self.folded.groups.iter().map(|group| (group.example.client, group.example.number));
+        let endpoints_of_examples: Vec<_> = examples.filter_map(|id| Some((id, *self.endpoints.get(&id)?))).collect();
+
+        let operations = &mut self.history.operations;
+        let mut kept = 0;
+        for (index, &is_folded) in is_folded.iter().enumerate() {
+            if is_folded {
+                self.endpoints.remove(&(operations[index].client, operations[index].number));
+            } else {
+                operations.swap(kept, index);
+                self.attempts.swap(kept, index);
+                self.replicas.swap(kept, index);
+                kept += 1;
+            }
+        }
+
+        operations.truncate(kept);
+        self.attempts.truncate(kept);
+        self.replicas.truncate(kept);
+        self.endpoints.extend(endpoints_of_examples);
     }
 
     /// Returns the target that answered an operation of the history, or else the one that was asked last.

@@ -51,7 +51,12 @@ impl ClientSessions {
         self.indices.sorted().into_iter().map(|(_, &index)| &self.all[index].1)
     }
 
-    /// The same, each with its number.
+    /// For each session in any order: the key of the operation that it runs.
+    pub(super) fn keys(&self) -> impl Iterator<Item = Option<IdempotencyKey>> {
+        self.all.iter().map(|(_, session)| session.running.is_some().then(|| session.key()))
+    }
+
+    /// The sessions in the order of their numbers, each with its number.
     pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = (u32, &mut Session)> {
         let mut all: Vec<_> = self.all.iter_mut().map(|(place, session)| (*place, session)).collect();
         all.sort_unstable_by_key(|&(place, _)| place);
@@ -154,6 +159,11 @@ impl Session {
         }
     }
 
+    /// Returns the idempotency key of its last request.
+    pub(super) const fn key(&self) -> IdempotencyKey {
+        IdempotencyKey { session: self.id, number: self.began }
+    }
+
     /// Ends the running operation. After an unknown outcome, a new session replaces this one.
     pub(super) fn end(&mut self, place: u32, outcome: Outcome, now: Time) -> Option<EndedOperation> {
         let RunningOperation { planned, invoked, contacts, replica, calls, span, .. } = self.running.take()?;
@@ -165,7 +175,7 @@ impl Session {
             replaced,
             invoked,
             completed: now,
-            key: IdempotencyKey { session: self.id, number: self.began },
+            key: self.key(),
             contacts,
             replica,
             calls,

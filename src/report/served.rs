@@ -17,7 +17,8 @@ const HEADINGS: [&str; 4] = ["before", "during faults", "in between", "after"];
 
 /// Says how many operations of each client were answered before, during, between and after the faults.
 pub(super) fn served(run: &Run, width: usize) -> Part {
-    let rows = served_by_phase(run.history(), &run.windows, run.clients(), &run.overdue);
+    let rows =
+        served_by_phase((run.history(), &run.recording.folded().groups), &run.windows, run.clients(), &run.overdue);
     let is_shown = |column: &usize| rows.iter().any(|row| row.columns()[*column].due > 0);
     let columns: Vec<usize> = (0..HEADINGS.len()).filter(is_shown).collect();
     let total: ServedCounts = rows.iter().flat_map(ServedByPhase::columns).sum();

@@ -30,6 +30,7 @@ pub use format::written::VERSION;
 pub use model::controls::{Control, ControlKind, Setting};
 pub use model::deployable::{Deployable, Watched};
 pub use model::expected_verdict::ExpectedVerdict;
+pub use model::folding::Folding;
 pub use model::grid::{Dimension, Grid};
 pub use model::hypothesis::{Clauses, Hypothesis};
 pub use model::observations::{Assessment, Judge, Observations};

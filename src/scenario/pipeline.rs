@@ -4,6 +4,7 @@ mod aftermath;
 pub(crate) mod choices;
 mod driving;
 mod excerpt;
+mod folding;
 mod forecast;
 pub(crate) mod needs;
 pub(crate) mod replay;
@@ -13,6 +14,7 @@ pub(crate) mod scripted;
 mod snapshots;
 pub(crate) mod upgrades;
 
+use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,6 +33,7 @@ use crate::explain::words::time::note_on_slowest;
 use crate::judge::hypothesis::{Judgement, judge};
 use crate::judge::open_questions::OpenQuestions;
 use crate::model::deep::{DeepRun, DeepSearch, SystemProfile};
+use crate::model::folding::Folding;
 use crate::model::memory::note_on_dropped_requests;
 use crate::model::scenario::Scenario;
 use crate::observe::coverage::Covered;
@@ -44,6 +47,7 @@ use crate::observe::rollouts::unfinished_rollouts;
 use crate::observe::sites::ReachedSites;
 use crate::pipeline::driving::drive;
 use crate::pipeline::excerpt::PlannedWindow;
+use crate::pipeline::folding::Folder;
 use crate::pipeline::needs::Needs;
 use crate::pipeline::replica_series::ReplicaSampler;
 use crate::run::active::ActiveRun;
@@ -114,6 +118,11 @@ impl Scenario {
         if std::mem::take(&mut scenario.context.audit_checks) > 0 {
             scenario = scenario.audited();
         }
+
+        // The drawn values decide whether the history can be folded.
+        if let Some(folding) = scenario.context.folding.take() {
+            scenario = Self::with_folding(Cow::Owned(scenario), folding).into_owned();
+        }
         Ok(Some((scenario, words)))
     }
 
@@ -154,8 +163,18 @@ impl Scenario {
         Ok(run)
     }
 
+    /// Returns a scenario whose runs fold their history, if they are long and keep their verdicts that way. A run that needs more
+    /// than its figures and notes still has its whole history.
+    pub fn folded(&self, folding: Folding) -> Cow<'_, Self> {
+        Self::with_folding(Cow::Borrowed(self), folding)
+    }
+
     /// Runs the scenario once, and records and computes what the caller needs. It has the errors of [`Self::run`].
     pub fn run_with(&self, seed: u64, needs: Needs<'_>) -> Result<Run, RunError> {
+        if self.is_folded() && needs.reads_operations() {
+            return self.unfolded().run_with(seed, needs);
+        }
+
         let skips_epilogue = needs.only_checks.is_some_and(|checks| self.may_skip_epilogue(checks));
         let keep_trace = needs.has_trace() && (needs.requests || needs.requires_records);
 
@@ -170,7 +189,9 @@ impl Scenario {
             // A sampler has to know the duration, and would let time pass without the tour.
             let width = if is_tour { None } else { needs.series };
             let mut sampler = width.map(|width| ReplicaSampler::new(active.scenario, width));
+            let mut folder = Folder::begin(&mut active);
             let ended_early = drive(&mut active, |active| {
+                folder.iter_mut().for_each(|folder| folder.follow(active));
                 (needs.is_simulating)(true);
                 let step = match &mut sampler {
                     Some(sampler) => sampler.next_step(active),
@@ -182,7 +203,7 @@ impl Scenario {
             });
 
             let columns = sampler.map(|sampler| sampler.into_columns(active.scenario, &active.simulation));
-            let mut run = conclude(active, ended_early, needs, skips_epilogue);
+            let mut run = conclude(active, ended_early, folder, needs, skips_epilogue);
             run.replica_columns = columns.unwrap_or_default();
 
             // Only a script can repeat the operations of a tour.
@@ -256,7 +277,13 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
 }
 
 /// Observes, judges and explains a run that has been driven to its end.
-fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, skips_epilogue: bool) -> Run {
+fn conclude(
+    active: ActiveRun<'_>,
+    ended_early: Option<End>,
+    folder: Option<Folder>,
+    needs: Needs<'_>,
+    skips_epilogue: bool,
+) -> Run {
     let scenario = active.scenario;
     let footprint = active.simulation.footprint();
     let ended_early = match ended_early {
@@ -265,6 +292,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
     };
     let is_draining = ended_early.is_none() && active.life_cycles.open_grace(&active.simulation).is_some();
     let mut finished = FinishedRun::new(active, ended_early, footprint);
+    finished.folded_outages = folder.map(Folder::into_outages);
     let has_work = is_draining || !finished.ending.open_work.is_empty() && !scenario.is_probe();
 
     // The table of idempotency keys is large, and only an epilogue needs it.

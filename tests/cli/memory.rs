@@ -273,3 +273,34 @@ fn requests_that_are_still_on_their_way_count_after_their_calls_have_ended() {
     let run = folder_with("memory-orphans", &scenario).document("run s.json", 3);
     assert!(run["messages"]["sent"].as_u64().is_some_and(|sent| sent < 4_500), "{}", run["messages"]);
 }
+
+/// 20,000 operations would take 7.2 MB in a history, and their 60,000 keys 1.2 MB.
+fn long_chain(at_most: &str) -> Value {
+    let mut scenario = chain("5MB");
+    scenario["duration"] = json!("200s");
+    scenario["clients"]["users"]["arrivals"] = json!({ "constant": "100/s" });
+    scenario["hypothesis"]["always"][0]["latency"]["at_most"] = json!(at_most);
+    scenario
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_run_that_checks_only_latency_needs_no_memory_for_its_answers() {
+    let folder = folder_with("memory-folded", &long_chain("1s"));
+    assert_says(&folder.run("run s.json", 0).stdout, &["All 20000 operations were answered", "HOLDS"]);
+    assert_says(&folder.run("run s.json --details", 3).stdout, &["the memory limit was reached"]);
+
+    // With `--requests`, a sweep keeps its histories.
+    folder.run("sweep s.json --seeds 0..2 --out folded", 0);
+    folder.run(&format!("sweep s.json --seeds 0..2 --out whole --requests {UNLIMITED}"), 0);
+    assert_eq!(folder.read("folded/results.csv"), folder.read("whole/results.csv"));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_folded_run_is_refuted_even_if_its_history_would_not_fit() {
+    // More than a quarter of the requests compute for longer than that.
+    let folder = folder_with("memory-folded-refuted", &long_chain("12ms"));
+    assert_says(&folder.run("run s.json", 1).stdout, &["REFUTED"]);
+    assert_says(&folder.run(&format!("run s.json {UNLIMITED}"), 1).stdout, &["REFUTED", "c-0"]);
+}

@@ -12,6 +12,7 @@ mod defaults;
 mod expectations;
 mod extending;
 mod fates;
+mod folding;
 mod generator;
 mod guards;
 mod harms;

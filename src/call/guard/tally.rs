@@ -44,7 +44,7 @@ impl GuardTally {
             let (_, low, high) = self.standing.level.get_or_insert((name, level, level));
             (*low, *high) = (level.min(*low), level.max(*high));
         }
-        if state != self.standing.state || self.standing.ends.is_some() {
+        if !is_same(state, self.standing.state) || self.standing.ends.is_some() {
             self.standing.turn((state, ends), now);
         }
     }
@@ -59,7 +59,7 @@ impl GuardTally {
 
     /// Whether the guard is in another state than the usual one.
     pub(crate) fn is_unusual(&self) -> bool {
-        self.standing.state != self.standing.usual
+        !is_same(self.standing.state, self.standing.usual)
     }
 
     /// The whole account, up to now. `deeds` names what the guard does.
@@ -84,6 +84,12 @@ impl GuardTally {
             level: standing.level,
         }
     }
+}
+
+/// Compares the names of two states. Equal ones nearly always have one address, and glibc is slow to compare empty strings.
+#[inline]
+fn is_same(one: &str, other: &str) -> bool {
+    std::ptr::eq(one, other) || one == other
 }
 
 impl Standing {

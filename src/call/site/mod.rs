@@ -491,11 +491,7 @@ impl CallSite {
     pub const fn last_failure(&self) -> Option<FailureKind> {
         self.last_failure
     }
-}
 
-/// The telemetry of the last step, for the drivers in other packages.
-#[doc(hidden)]
-impl CallSite {
     /// Whether the last step has activities, withheld attempts or changes of lines that have not been taken.
     #[inline]
     pub fn has_telemetry(&self) -> bool {

@@ -10,6 +10,7 @@ use crate::sentence::{by_number, clause};
 use crate::verdict::Class;
 use crate::window::Phase;
 use partita_kernel::{Arrange, Span};
+use partita_load::{Counted, FoldedGroup};
 
 /// A quantile needs `10/(1-q)` operations, so that it does not hang on a single one.
 const QUANTILE_ALLOWANCE: u64 = 10;
@@ -18,16 +19,18 @@ const QUANTILE_ALLOWANCE: u64 = 10;
 const FAR_MORE: u64 = 10;
 
 impl Finding {
-    /// As [`Self::of`]; availability and latency also account for the demand that the history does not show.
+    /// As [`Self::of`]; availability and latency also account for the operations that the history does not show: the folded ones, and the unserved demand.
     pub fn of_demand(
         expectation: &Expectation,
         phase: Phase,
         evidence: &Evidence<'_>,
-        demand: UnservedDemand,
+        (folded, demand): (&[&FoldedGroup], UnservedDemand),
     ) -> Self {
         let finding = match *expectation {
-            Expectation::Availability { at_least } => evidence.availability(phase, at_least, demand),
-            Expectation::Latency { quantile, at_most } => evidence.latency(phase, (quantile, at_most), demand),
+            Expectation::Availability { at_least } => evidence.availability(phase, at_least, folded, demand),
+            Expectation::Latency { quantile, at_most } => {
+                evidence.latency(phase, (quantile, at_most), folded, demand)
+            }
             _ => return Self::of(expectation, phase, evidence),
         };
         finding.of_expectation(expectation, phase)
@@ -76,8 +79,19 @@ impl ShareTest {
 }
 
 impl Evidence<'_> {
-    pub(super) fn availability(&self, phase: Phase, at_least: u64, demand: UnservedDemand) -> Finding {
-        let metrics = Metrics::of(self.history, self.windows, phase);
+    fn metrics(&self, phase: Phase, folded: &[&FoldedGroup]) -> Metrics {
+        let operations = Counted::all(self.history, &[]).chain(folded.iter().map(|group| Counted::Group(group)));
+        Metrics::in_phase(operations, self.windows, phase)
+    }
+
+    pub(super) fn availability(
+        &self,
+        phase: Phase,
+        at_least: u64,
+        folded: &[&FoldedGroup],
+        demand: UnservedDemand,
+    ) -> Finding {
+        let metrics = self.metrics(phase, folded);
         let metrics = metrics.with_never_started(demand.never_started as usize);
         let (answered, invoked) = (metrics.answered(), metrics.invoked);
         let test =
@@ -156,10 +170,28 @@ impl Evidence<'_> {
         Text::list(&told, SHOWN)
     }
 
-    pub(super) fn latency(&self, phase: Phase, (quantile, at_most): (u64, Span), demand: UnservedDemand) -> Finding {
-        let metrics = Metrics::of(self.history, self.windows, phase);
+    pub(super) fn latency(
+        &self,
+        phase: Phase,
+        (quantile, at_most): (u64, Span),
+        folded: &[&FoldedGroup],
+        demand: UnservedDemand,
+    ) -> Finding {
+        let metrics = self.metrics(phase, folded);
         let metrics = metrics.with_never_started(demand.never_started as usize);
-        let (slow, invoked) = (metrics.slower_than(at_most), metrics.invoked);
+        let lasted = |index: usize| {
+            let operation = &self.history.operations[index];
+            if operation.outcome.is_answered() { operation.latency() } else { Span::MAX }
+        };
+
+        // The verdict rests on this count, and not on the quantile, which may be rounded.
+        let is_bad =
+            |&index: &usize| !self.history.operations[index].outcome.is_answered() || lasted(index) > at_most;
+        let mut bad: Vec<usize> = self.operations_in(phase).filter(is_bad).collect();
+        let judged_groups = folded.iter().filter(|group| self.windows.contains(phase, group.example.intended));
+        let slow_folded: u64 = judged_groups.map(|group| group.latencies.above(at_most)).sum();
+        let (slow, invoked) = (bad.len() as u64 + slow_folded + demand.never_started, metrics.invoked);
+
         let test = ShareTest { target: quantile, allowance: QUANTILE_ALLOWANCE, all: invoked, bad: slow };
         if let Some(finding) = self.nothing_to_measure(phase, &metrics) {
             return self.accounted(finding, test, &[], demand);
@@ -170,14 +202,13 @@ impl Evidence<'_> {
                 let in_time = u128::from(invoked - slow) * u128::from(BILLION) / u128::from(invoked.max(1));
                 (Measure::Never, text!("{} within {}", Measure::Share(in_time as u64), at_most))
             }
-            Some(latency) => (Measure::Duration(latency), text!("{} within {}", Text::share(quantile), latency)),
+            Some(latency) => {
+                // Rounding must not lift a quantile above the limit that it has met.
+                let latency = if test.reached() == Reached::Yes { latency.min(at_most) } else { latency };
+                (Measure::Duration(latency), text!("{} within {}", Text::share(quantile), latency))
+            }
         };
-        let lasted = |index: usize| {
-            let operation = &self.history.operations[index];
-            let span = operation.completed.since(operation.intended);
-            if operation.outcome.is_answered() { span } else { Span::MAX }
-        };
-        let mut bad: Vec<usize> = self.operations_in(phase).filter(|&index| lasted(index) > at_most).collect();
+
         bad.arrange_by_key(|&index| (std::cmp::Reverse(lasted(index)), index));
         let slowest = bad.first().map(|&slowest| text!("; the slowest: {}", clause(self.history, slowest)));
         let story = text!(

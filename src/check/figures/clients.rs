@@ -1,7 +1,7 @@
 //! The outcomes, the availability and the latency of the clients' operations.
 
 use partita_kernel::{Span, Time};
-use partita_load::{History, Operation};
+use partita_load::{Counted, FoldedGroup, History};
 
 use super::{Figure, Quantity, Subject};
 use crate::metrics::{Metrics, Quantiles};
@@ -31,7 +31,7 @@ fn overdue_in(overdue: &[Overdue], windows: &Windows, phase: Phase, client: Opti
 /// latency count the `overdue` operations as unanswered.
 pub fn load_figures(
     metrics: &Metrics,
-    history: &History,
+    (history, folded): (&History, &[FoldedGroup]),
     windows: &Windows,
     clients: usize,
     (unavailable_by_design, overdue): (&[bool], &[Overdue]),
@@ -53,13 +53,13 @@ pub fn load_figures(
     // The operations of a single client need no list of their own.
     let mut by_client =
         vec![Vec::new(); if history.clients.len() > 1 { clients.min(history.clients.len()) } else { 0 }];
-    for operation in &history.operations {
+    for operation in Counted::all(history, folded) {
         by_client.get_mut(operation.client as usize).into_iter().for_each(|own| own.push(operation));
     }
     for (index, name) in (0..).zip(history.clients.iter().take(clients)) {
         let of = |phase| match by_client.get(index as usize) {
             Some(own) => Metrics::in_phase(own.iter().copied(), windows, phase),
-            None => Metrics::of_client(history, windows, phase, index),
+            None => Metrics::in_phase(Counted::all(history, folded), windows, phase),
         };
         let overdue = |phase| overdue_in(overdue, windows, phase, Some(index));
         let own = (history.clients.len() > 1).then(|| of(Phase::Always));
@@ -119,24 +119,24 @@ impl ServedByPhase {
 /// Returns how each of the first `clients` was served before, during and after the faults. The `overdue` operations count as
 /// unanswered.
 pub fn served_by_phase(
-    history: &History,
+    (history, folded): (&History, &[FoldedGroup]),
     windows: &Windows,
     clients: usize,
     overdue: &[Overdue],
 ) -> Vec<ServedByPhase> {
     let row = |name: &String| ServedByPhase { name: name.clone(), columns: Default::default() };
     let mut rows: Vec<_> = history.clients.iter().take(clients).map(row).collect();
-    let started =
-        history.operations.iter().map(|it| (it.client, it.intended, it.outcome.is_answered(), it.is_degraded()));
-    for (client, at, is_answered, is_degraded) in
-        started.chain(overdue.iter().map(|&(of, at)| (of, at, false, false)))
+    let started = Counted::all(history, folded)
+        .map(|it| (it.client, it.intended, it.count(), it.outcome.is_answered(), it.is_degraded()));
+    for (client, at, count, is_answered, is_degraded) in
+        started.chain(overdue.iter().map(|&(of, at)| (of, at, 1, false, false)))
     {
         let column = [0, 1, 3, 2].into_iter().find(|&column| windows.contains(COLUMNS[column], at));
         if let Some((row, column)) = rows.get_mut(client as usize).zip(column) {
             let counts = &mut row.columns[column];
-            counts.due += 1;
-            counts.answered += u64::from(is_answered);
-            counts.degraded += u64::from(is_degraded);
+            counts.due += count;
+            counts.answered += count * u64::from(is_answered);
+            counts.degraded += count * u64::from(is_degraded);
         }
     }
     rows
@@ -144,7 +144,12 @@ pub fn served_by_phase(
 
 /// Returns the figures of some operations of one client, under the given name. The `overdue` operations never started, and count as
 /// unanswered.
-pub fn figures_of_part(name: &str, operations: &[&Operation], windows: &Windows, overdue: &[Overdue]) -> Vec<Figure> {
+pub fn figures_of_part(
+    name: &str,
+    operations: &[Counted<'_>],
+    windows: &Windows,
+    overdue: &[Overdue],
+) -> Vec<Figure> {
     let of = |phase| Metrics::in_phase(operations.iter().copied(), windows, phase);
     let (subject, always) = (Subject::Client(name.to_owned()), of(Phase::Always));
     let mut figures =
@@ -202,7 +207,7 @@ mod tests {
         let windows =
             Windows::new(second(1), second(20), &[Interval { start: second(10), end: second(15) }], Span::ZERO);
         let metrics = Metrics::of(&history, &windows, Phase::Always);
-        let figures = load_figures(&metrics, &history, &windows, 2, (&[false, false, true, false, true], &[]));
+        let figures = load_figures(&metrics, (&history, &[]), &windows, 2, (&[false, false, true, false, true], &[]));
         let (s, t) = ("s".to_owned(), "t".to_owned());
         let half = Quantity::Share(BILLION / 2);
         let expected = [
@@ -224,7 +229,8 @@ mod tests {
         );
 
         let empty = History::default();
-        let nothing = load_figures(&Metrics::of(&empty, &windows, Phase::Always), &empty, &windows, 0, (&[], &[]));
+        let nothing =
+            load_figures(&Metrics::of(&empty, &windows, Phase::Always), (&empty, &[]), &windows, 0, (&[], &[]));
         assert_eq!(lines(&nothing, "latency_p99"), [(Subject::Run, Quantity::Nothing)]);
     }
 }

@@ -3,22 +3,22 @@
 use std::collections::BTreeMap;
 
 use partita_kernel::{Span, Time};
-use partita_load::{History, Operation};
+use partita_load::{Counted, FoldedGroup, History, Latencies, LatencyCounter, Operation};
 
 use super::catalog::LATENCIES_BY_KIND;
 use super::{Figure, Quantity, Subject};
 use crate::metrics::{BILLION, Metrics, share_of};
 use crate::staleness::Freshness;
-use crate::window::{Phase, Windows};
+use crate::window::{Interval, Phase, Windows};
 
 /// Quantiles with their shares in thousandths.
-const ANSWERED: [(&str, usize); 4] = [
+const ANSWERED: [(&str, u64); 4] = [
     ("answered_latency_p50", 500),
     ("answered_latency_p90", 900),
     ("answered_latency_p99", 990),
     ("answered_latency_p999", 999),
 ];
-const STALE_BY: [(&str, usize); 3] = [("stale_by_p50", 500), ("stale_by_p90", 900), ("stale_by_p99", 990)];
+const STALE_BY: [(&str, u64); 3] = [("stale_by_p50", 500), ("stale_by_p90", 900), ("stale_by_p99", 990)];
 
 /// The shares of the reads that missed at least the given number of versions.
 const BEHIND: [(&str, u64); 3] = [("behind_2_share", 2), ("behind_3_share", 3), ("behind_5_share", 5)];
@@ -36,9 +36,9 @@ struct LatencySum {
 }
 
 impl LatencySum {
-    fn add(&mut self, latency: Span) {
-        self.nanos += u128::from(latency.as_nanos());
-        self.count += 1;
+    fn add(&mut self, operations: Counted<'_>) {
+        self.nanos += operations.latency_sum();
+        self.count += operations.count();
     }
 
     fn mean(self) -> Option<u64> {
@@ -46,62 +46,83 @@ impl LatencySum {
     }
 }
 
-fn mean(latencies: &[Span]) -> Option<u64> {
-    let mut sum = LatencySum::default();
-    latencies.iter().for_each(|&latency| sum.add(latency));
-    sum.mean()
+fn time(span: Option<Span>) -> Quantity {
+    span.map_or(Quantity::Nothing, Quantity::Time)
 }
 
-fn time(nanos: Option<u64>) -> Quantity {
-    nanos.map_or(Quantity::Nothing, |nanos| Quantity::Time(Span::from_nanos(nanos)))
+fn quantile(latencies: &Latencies, thousandths: u64) -> Quantity {
+    let index = (latencies.count() * thousandths).div_ceil(1_000).checked_sub(1);
+    time(index.and_then(|index| latencies.get(index)))
 }
 
-fn quantile(ascending: &[Span], thousandths: usize) -> Quantity {
-    let rank = (ascending.len() * thousandths).div_ceil(1_000).checked_sub(1);
-    rank.map_or(Quantity::Nothing, |rank| Quantity::Time(ascending[rank]))
+/// The time after the warm-up, as the figures of performance divide it.
+#[derive(Clone, Copy)]
+pub struct MeasuredTime(Interval);
+
+impl MeasuredTime {
+    pub fn of(windows: &Windows) -> Option<Self> {
+        windows.of(Phase::Always).first().copied().map(Self)
+    }
+
+    /// The length in nanoseconds. The window includes its last instant.
+    fn length(self) -> u64 {
+        self.0.end.since(self.0.start).as_nanos().saturating_sub(1)
+    }
+
+    /// Whether an operation was due in the second half.
+    pub fn is_late(self, operation: &Operation) -> bool {
+        operation.intended >= self.0.start + Span::from_nanos(self.length() / 2)
+    }
+
+    /// Whether an answer counts towards the throughput. Only one end of the window counts, or a service that answers at both would
+    /// exceed its capacity. An operation that takes no time is counted at its arrival.
+    pub fn has_answer(self, operation: &Operation) -> bool {
+        self.0.contains(operation.completed)
+            && operation.completed.max(operation.intended + Span::from_nanos(1)) > self.0.start
+    }
 }
 
 /// Returns the figures of the clients' operations. `metrics` are those of all of them after the warm-up.
-pub fn performance_figures(metrics: &Metrics, history: &History, windows: &Windows) -> Vec<Figure> {
-    let Some(window) = windows.of(Phase::Always).first() else { return Vec::new() };
-    // The window includes its last instant.
-    let length = window.end.since(window.start).as_nanos().saturating_sub(1);
-    let middle = window.start + Span::from_nanos(length / 2);
-    let latency = |operation: &Operation| operation.completed.since(operation.intended);
-    let answered = || history.operations.iter().filter(|operation| operation.outcome.is_answered());
-    let measured = || answered().filter(|operation| windows.contains(Phase::Always, operation.intended));
-    // Only one end of the window counts, or a service that answers at both would exceed its capacity. An operation that takes no time
-    // is counted at its arrival.
-    let is_within = |it: &&Operation| {
-        windows.contains(Phase::Always, it.completed)
-            && it.completed.max(it.intended + Span::from_nanos(1)) > window.start
-    };
-    let completed = answered().filter(is_within).count();
-    let per_second = (completed as u128 * u128::from(BILLION) * u128::from(BILLION)).checked_div(length.into());
+pub fn performance_figures(
+    metrics: &Metrics,
+    (history, folded): (&History, &[FoldedGroup]),
+    windows: &Windows,
+) -> Vec<Figure> {
+    let Some(window) = MeasuredTime::of(windows) else { return Vec::new() };
+    let answered = Counted::all(history, folded).filter(|operation| operation.outcome.is_answered());
+    let measured = answered.clone().filter(|operation| windows.contains(Phase::Always, operation.intended));
+
+    let completed: u64 = answered.filter(|operation| window.has_answer(operation)).map(Counted::count).sum();
+    let per_second =
+        (u128::from(completed) * u128::from(BILLION) * u128::from(BILLION)).checked_div(window.length().into());
+
     let (mut halves, mut first_kind, mut are_several) = ([LatencySum::default(); 2], None, false);
-    for operation in measured() {
-        halves[usize::from(operation.intended >= middle)].add(latency(operation));
-        are_several |= *first_kind.get_or_insert(operation.request.kind()) != operation.request.kind();
+    for operation in measured.clone() {
+        halves[usize::from(window.is_late(&operation))].add(operation);
+        let kind = operation.operation().request.kind();
+        are_several |= *first_kind.get_or_insert(kind) != kind;
     }
     let trend = halves[0].mean().zip(halves[1].mean()).filter(|&halves| halves != (0, 0));
+    let trend = trend.map(|(first, second)| share_of(second, first.saturating_add(second)));
+
     let mut quantities = vec![
         (THROUGHPUT, per_second.and_then(|it| it.try_into().ok()).map_or(Quantity::Nothing, Quantity::Share)),
-        (MEAN, time(mean(metrics.latencies()))),
+        (MEAN, time(metrics.latencies().mean())),
     ];
     quantities.extend(ANSWERED.map(|(name, share)| (name, quantile(metrics.latencies(), share))));
-    let trend = trend.map(|(first, second)| share_of(second, first.saturating_add(second)));
     quantities.push((LATENCY_TREND, trend.map_or(Quantity::Nothing, Quantity::Share)));
-    let mut by_kind = BTreeMap::<&str, Vec<Span>>::new();
+
+    let mut by_kind = BTreeMap::<&str, LatencyCounter>::new();
     if are_several {
-        measured()
-            .for_each(|operation| by_kind.entry(operation.request.kind()).or_default().push(latency(operation)));
+        for operation in measured {
+            operation.add_latencies_to(by_kind.entry(operation.operation().request.kind()).or_default());
+        }
     }
     for (kind, rows) in LATENCIES_BY_KIND {
         let [of_mean, p50, p99] = rows.each_ref().map(|row| row.name);
-        let Some(latencies) = by_kind.get_mut(kind) else { continue };
-        latencies.sort_unstable();
-        let mean = time(mean(latencies));
-        quantities.extend([(of_mean, mean), (p50, quantile(latencies, 500)), (p99, quantile(latencies, 990))]);
+        let Some(latencies) = by_kind.remove(kind).map(LatencyCounter::finish) else { continue };
+        let mean = time(latencies.mean());
+        quantities.extend([(of_mean, mean), (p50, quantile(&latencies, 500)), (p99, quantile(&latencies, 990))]);
     }
     quantities.into_iter().map(|(name, quantity)| Figure { name, subject: Subject::Run, quantity }).collect()
 }
@@ -110,11 +131,10 @@ pub fn performance_figures(metrics: &Metrics, history: &History, windows: &Windo
 pub(super) fn staleness(reads: &[Freshness], history: &History, since: Time) -> Vec<(&'static str, Quantity)> {
     let is_judged = |it: &&Freshness| it.first_write.is_some() && history.operations[it.read].intended >= since;
     let judged = || reads.iter().filter(is_judged);
-    let mut stale_by: Vec<Span> = judged().filter_map(|read| Some(read.stale?.by)).collect();
-    stale_by.sort_unstable();
+    let stale_by: Latencies = judged().filter_map(|read| Some(read.stale?.by)).collect();
     let all = judged().count() as u64;
     let share = |part: usize| if all == 0 { Quantity::Nothing } else { Quantity::Share(share_of(part as u64, all)) };
-    let mut quantities = vec![(READS, Quantity::Count(all)), (STALE_SHARE, share(stale_by.len()))];
+    let mut quantities = vec![(READS, Quantity::Count(all)), (STALE_SHARE, share(stale_by.count() as usize))];
     let behind = |least: u64| share(judged().filter(|read| read.versions_behind >= least).count());
     quantities.extend(BEHIND.map(|(name, least)| (name, behind(least))));
     quantities.extend(STALE_BY.map(|(name, share)| (name, quantile(&stale_by, share))));
@@ -138,7 +158,7 @@ mod tests {
         let history = history("1 w1 ok 0 3\n2 r ok1 4 5\n3 r info 5 6\n4 w2 ok 6 9\n5 r ok2 10 15");
         let at = |seconds| Time::ZERO + Span::from_secs(seconds);
         let windows = Windows::new(at(2), at(12), &[], Span::ZERO);
-        let figures = performance_figures(&Metrics::of(&history, &windows, Phase::Always), &history, &windows);
+        let figures = performance_figures(&Metrics::of(&history, &windows, Phase::Always), (&history, &[]), &windows);
         let of = |name: &str| figures.iter().find(|figure| figure.name == name).expect("a figure").quantity;
         assert_eq!(of(THROUGHPUT), Quantity::Share(3 * BILLION / 10));
         assert_eq!([MEAN, "answered_latency_p50", "answered_latency_p99"].map(of), [3, 3, 5].map(seconds));
@@ -152,7 +172,7 @@ mod tests {
     fn throughput_counts_one_end_of_its_window() {
         let history = history("1 w1 ok 0 2\n1 w2 ok 2 4\n1 w3 ok 4 6");
         let windows = Windows::new(Time::ZERO + Span::from_secs(2), Time::ZERO + Span::from_secs(6), &[], Span::ZERO);
-        let figures = performance_figures(&Metrics::of(&history, &windows, Phase::Always), &history, &windows);
+        let figures = performance_figures(&Metrics::of(&history, &windows, Phase::Always), (&history, &[]), &windows);
         assert_eq!((figures[0].name, figures[0].quantity), (THROUGHPUT, Quantity::Share(BILLION / 2)));
     }
 

@@ -201,6 +201,8 @@ pub(crate) struct OpenCalls {
     pub(crate) completions: Vec<(NodeId, Option<IdempotencyKey>, Request)>,
     /// The idempotency key of each write that a service has passed on, and the key under which the service received it.
     pub(crate) lineage: Vec<(IdempotencyKey, IdempotencyKey)>,
+    /// Whether `lineage` stays empty.
+    pub(crate) omits_lineage: bool,
     pub(crate) side_links: Vec<super::lineage::SideLink>,
     pub(crate) bad_messages: BTreeMap<crate::FaultId, super::errors::PoisonMessage>,
     notices: Vec<Notice>,
@@ -255,6 +257,7 @@ impl OpenCalls {
         self.versions.get(id).copied().unwrap_or_default()
     }
 
+    #[inline]
     pub(crate) fn get_mut(&mut self, id: CallId) -> Option<&mut OpenCall> {
         self.open.get_mut(id)
     }
@@ -340,6 +343,7 @@ impl OpenCalls {
         self.completions.clear();
         self.bad_messages.clear();
         self.lineage.clear();
+        self.omits_lineage = false;
         self.side_links.clear();
         self.notices.clear();
     }

@@ -42,7 +42,9 @@ impl Internals<'_> {
 
     /// Notes that a write that came with the key `received` goes on under the key `sent`.
     pub fn note_passed_on(&mut self, received: Option<IdempotencyKey>, sent: Option<IdempotencyKey>) {
-        self.core.calls.lineage.extend(sent.zip(received).filter(|(sent, received)| sent != received));
+        if !self.core.calls.omits_lineage {
+            self.core.calls.lineage.extend(sent.zip(received).filter(|(sent, received)| sent != received));
+        }
     }
 
     /// Notes that this node has run all its steps for a message, if the run keeps its calls.

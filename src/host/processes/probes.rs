@@ -30,6 +30,12 @@ pub(crate) struct OpenProbes {
     open: Table<CallId, OpenProbe>,
 }
 
+impl OpenProbes {
+    pub(crate) fn keys(&self) -> impl Iterator<Item = Option<IdempotencyKey>> {
+        self.open.sorted().into_iter().map(|(_, probe)| Some(probe.key))
+    }
+}
+
 #[derive(Clone, Copy, Debug)]
 struct OpenProbe {
     is_liveness: bool,

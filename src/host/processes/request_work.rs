@@ -9,7 +9,7 @@ use std::sync::Arc;
 use partita_kernel::{Purpose, Sampler};
 
 use crate::core::Core;
-use crate::{ComputationId, Headers, NodeId, Request, RequestId, Terms};
+use crate::{ComputationId, Headers, IdempotencyKey, NodeId, Request, RequestId, Terms};
 
 /// The processor time of requests by the names of their operations. `"read"` and `"write"` also apply to the operations without an
 /// entry, except to a worker's calls to its queue. All [`Request::Custom`] are `"custom"`.
@@ -61,6 +61,12 @@ impl Core {
     /// The request whose work this computation was, unless the process itself has asked for it.
     pub(crate) fn charged(&mut self, node: NodeId, id: ComputationId) -> Option<AcceptedRequest> {
         self.part(node).computations.requests.remove(id)
+    }
+
+    /// Returns the keys of the requests whose work a node's machine has not finished.
+    pub(crate) fn keys_of_charged_requests(&self, node: NodeId) -> impl Iterator<Item = Option<IdempotencyKey>> {
+        let requests = self.parts[node.0 as usize].computations.requests.sorted();
+        requests.into_iter().map(|(_, request)| request.asked.1.idempotency)
     }
 
     /// Whether a request that arrives now would have to wait for a core, and the host's queue has no room for it.

@@ -22,7 +22,7 @@ const CALL: u64 = 450;
 const SPAN: u64 = 90;
 /// A reading that is kept.
 const READING: u64 = 24;
-/// An idempotency key that is remembered, for the counts of attempts or for a random draw.
+/// An idempotency key in the archive, for the counts of attempts or for a random draw.
 const KEY: u64 = 20;
 /// A call that may still get a reply.
 const PENDING_CALL: u64 = 130;
@@ -42,7 +42,7 @@ const RECORD: u64 = 700;
 pub struct Footprint {
     /// The operations of clients, including those that wait for a session.
     pub operations: u64,
-    /// The calls that checks need, and the idempotency keys of all calls.
+    /// The calls that checks need, and the idempotency keys that may return.
     pub calls: u64,
     /// The objects and the logs of all replicas.
     pub replicas: u64,
@@ -87,6 +87,8 @@ pub(crate) struct Usage {
     /// The same operations by client.
     by_client: Table<u64, u64>,
     writes: u64,
+    /// The number of operations that have left the history, if the run folds it.
+    folded: Option<u64>,
     /// The keys that clients have written.
     written_keys: Table<u64, ()>,
     stores: CountedStores,
@@ -202,6 +204,14 @@ impl Simulation {
         *self.usage.by_client.get_or_default(client.0.into()) += 1;
     }
 
+    /// Declares that the run folds its history, and has removed this number of operations so far. No check of such a run follows
+    /// writes, and its nodes are built in.
+    pub fn set_folded_operations(&mut self, count: u64) {
+        self.usage.folded = Some(count);
+        self.core.calls.omits_lineage = true;
+        self.core.misuse.iter_mut().for_each(crate::MisuseLog::trust_replies);
+    }
+
     /// The number of operations that have arrived at a client.
     pub fn operations_of(&self, client: NodeId) -> u64 {
         self.usage.by_client.get(client.0.into()).copied().unwrap_or(0)
@@ -219,10 +229,14 @@ impl Simulation {
         let pending = core.agenda.len() as u64 * PENDING_EVENT + orphaned * ORPHANED_PACKET;
         let disks = self.usage.stores.replicas.iter().map(|node| core.parts[node.0 as usize].drive.disk.bytes_used());
         let objects = self.usage.written_keys.len() as u64 * self.usage.stores.copies;
+        let operations = match self.usage.folded {
+            Some(folded) => Footprint::of_operations(self.usage.operations - folded),
+            None => Footprint::of_operations(self.usage.operations) + self.usage.writes * WRITE,
+        };
         Footprint {
             replicas: objects * OBJECT + disks.sum::<u64>() * DISK_BYTE,
-            operations: Footprint::of_operations(self.usage.operations) + self.usage.writes * WRITE,
-            calls: kept * CALL + core.keys.borrow().len() * KEY + core.measures.pending_calls() * PENDING_CALL,
+            operations,
+            calls: kept * CALL + core.keys.borrow().archived() * KEY + core.measures.pending_calls() * PENDING_CALL,
             lists: self.usage.elements * ELEMENT,
             backlog: open.saturating_mul(OPEN_REQUEST).saturating_add(pending),
             requests: spans * SPAN + core.calls.kept.optional_count() * CALL,

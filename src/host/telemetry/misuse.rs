@@ -17,6 +17,8 @@ pub struct MisuseLog {
     ever_ready: NodeSet,
     /// The replies that each call is still owed, by its number. A duplicated request is owed two.
     owed: Vec<u8>,
+    /// Whether `owed` stays empty.
+    trusts_replies: bool,
     extra_replies: BTreeMap<NodeId, ExtraReply>,
     /// The first panic that each node has caught, with its time.
     caught_panics: BTreeMap<NodeId, (Time, SeenPanic)>,
@@ -40,8 +42,14 @@ impl MisuseLog {
         self.ever_ready.insert(node);
     }
 
+    /// Stops looking for extra replies, which takes a byte for each call.
+    pub(crate) fn trust_replies(&mut self) {
+        self.trusts_replies = true;
+        self.owed = Vec::new();
+    }
+
     pub(crate) fn note_request(&mut self, call: CallId) {
-        if !call.is_probe() {
+        if !call.is_probe() && !self.trusts_replies {
             let number = call.0 as usize;
             if number >= self.owed.len() {
                 self.owed.resize(number + OWED_AHEAD, 0);

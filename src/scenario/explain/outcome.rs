@@ -50,7 +50,7 @@ pub struct Run {
     pub unavailable_by_design: Vec<bool>,
     /// The time windows of the phases "before", "during" and "after". "during" includes the time that its `within` exempts from checks.
     pub windows: Windows,
-    /// The outcomes and exact latencies of all operations after the warm-up: the source of the `figures` of all clients.
+    /// The outcomes and latencies of all operations after the warm-up: the source of the `figures` of all clients.
     pub metrics: Metrics,
     /// Every named measurement, whatever the hypothesis asks.
     pub figures: Vec<Figure>,
@@ -178,7 +178,8 @@ impl Run {
     /// The share of the operations due in a phase that were answered, in parts per billion; `None` if none was due.
     #[must_use]
     pub fn availability(&self, phase: Phase) -> Option<u64> {
-        Metrics::of(self.history(), &self.windows, phase).availability()
+        let operations = partita_load::Counted::all(self.history(), &self.recording.folded().groups);
+        Metrics::in_phase(operations, &self.windows, phase).availability()
     }
 
     /// The number of clients, without those of the final reads. They come first in the history.

@@ -161,9 +161,12 @@ fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clau
             Some(Symptom::Late(limit)) => demand_of(load, callers, limit),
             _ => Demand { history: callers.history(scenario, recording, simulation), unserved: Default::default() },
         };
+        let groups = recording.folded().groups.iter();
+        let folded: Vec<_> = groups.filter(|group| callers.contains(scenario, recording, &group.example)).collect();
+
         let judge = |history: &History| {
             let evidence = history_evidence(scenario, history, windows, recovery.as_ref());
-            let finding = Finding::of_demand(expectation, phase, &evidence, unserved);
+            let finding = Finding::of_demand(expectation, phase, &evidence, (&folded, unserved));
             match scenario.hypothesis.has_deadline(phase) {
                 true => with_missed_deadline(finding, expectation, history, windows.of(phase)),
                 false => finding,

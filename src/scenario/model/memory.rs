@@ -41,10 +41,20 @@ impl ExpectedLoad {
         self.0.iter().flatten().copied().fold(0, u64::saturating_add)
     }
 
+    pub(crate) fn of_foldable_clients(&self, scenario: &Scenario) -> u64 {
+        let foldable = self.0.iter().zip(&scenario.clients).filter(|(_, client)| client.is_foldable());
+        foldable.filter_map(|(operations, _)| *operations).fold(0, u64::saturating_add)
+    }
+
+    /// Returns the least number of operations that stay in the history.
+    pub(crate) fn least_kept(&self, scenario: &Scenario) -> u64 {
+        self.least() - if scenario.is_folded() { self.of_foldable_clients(scenario) } else { 0 }
+    }
+
     /// Whether the operations alone exceed the limit, so that the run need not begin.
     pub(crate) fn exceeds_limit(&self, scenario: &Scenario) -> bool {
         // Each operation takes an event, so the limit of events may end the run first.
-        Footprint::of_operations(self.least().min(scenario.limits.events)) > scenario.most_memory()
+        Footprint::of_operations(self.least_kept(scenario).min(scenario.limits.events)) > scenario.most_memory()
     }
 
     /// Compares the operations so far with those of the whole run. A closed loop is expected to keep its rate.

@@ -23,7 +23,8 @@ pub(crate) struct NeededReads {
 impl Scenario {
     /// Whether the verdict or the figures depend on any calls.
     pub(crate) fn needs_calls(&self) -> bool {
-        self.needs_inner_histories() || self.has_calls_between_services() && self.judges_objects()
+        !self.is_folded()
+            && (self.needs_inner_histories() || self.has_calls_between_services() && self.judges_objects())
     }
 
     pub(crate) fn needed_reads(&self) -> NeededReads {
@@ -53,6 +54,10 @@ impl Scenario {
 
     /// Whether any check or figure follows a write to its store.
     pub(crate) fn follows_writes(&self) -> bool {
+        if self.is_folded() {
+            return false;
+        }
+
         self.object_scopes.iter().any(|it| !it.whole.stores.is_empty() || it.whole.has_further_writes())
             || (0..self.services.len()).any(|service| self.routes.is_store(service))
             || self.judges_objects()

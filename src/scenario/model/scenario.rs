@@ -156,6 +156,8 @@ pub(crate) struct RunContext {
     pub(crate) waits_briefly: bool,
     /// For the ids of some faults, the crash site at which each starts instead of its instant, and how much sooner that may be.
     pub(crate) aims: BTreeMap<String, (String, Span)>,
+    /// How its runs fold their history, if they do.
+    pub(crate) folding: Option<crate::model::folding::Folding>,
 }
 
 #[derive(Clone)]

@@ -22,7 +22,7 @@ pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Wind
             continue;
         }
         let mut parts: BTreeMap<_, (Vec<_>, Vec<_>)> = BTreeMap::new();
-        for (_, operation) in recording.operations_of(index) {
+        for operation in recording.counted_of(index) {
             parts.entry(recording.endpoint(index, operation.number)).or_default().0.push(operation);
         }
         for UnstartedOperation { planned, .. } in demand::overdue(scenario, recording).filter(|it| it.client == index)

@@ -287,6 +287,11 @@ impl<'a> ServiceEvidence<'a> {
 
     /// Builds the evidence for every service. The services that clients call come first, in the order of [`Scenario::called`].
     pub(crate) fn of_all(run: &'a FinishedRun<'a>) -> Vec<Self> {
+        // A folded history says nothing about data.
+        if run.scenario.is_folded() {
+            return Vec::new();
+        }
+
         let mut services = Self::in_simulation(run, run.settled_simulation());
         if !std::ptr::eq(run.settled_simulation(), run.latest_simulation()) {
             for (service, later) in services.iter_mut().zip(Self::in_simulation(run, run.latest_simulation())) {

@@ -85,8 +85,10 @@ fn is_starved(run: &FinishedRun<'_>) -> bool {
     let middle = first + fifth..first + fifth.times(4);
 
     let operations = &run.history().operations;
-    let due = operations.iter().filter(|it| middle.contains(&it.intended)).count();
-    let answered = operations.iter().filter(|it| middle.contains(&it.completed) && it.outcome.is_answered()).count();
+    let folded = run.recording.folded().due_in(&middle) as usize;
+    let due = folded + operations.iter().filter(|it| middle.contains(&it.intended)).count();
+    let answered =
+        folded + operations.iter().filter(|it| middle.contains(&it.completed) && it.outcome.is_answered()).count();
 
     // Clients that are down have no operation due.
     answered * STARVED_BELOW < due

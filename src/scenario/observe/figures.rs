@@ -17,7 +17,8 @@ impl FinishedRun<'_> {
     /// Computes all figures. Their order is the column order of a sweep, so a new source of figures must be added last.
     fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
         let Self { scenario, simulation, recording, reported_windows: windows, metrics, .. } = self;
-        let (history, now) = (self.history(), simulation.now());
+        let history = (self.history(), &recording.folded().groups[..]);
+        let now = simulation.now();
         let mut figures = load_figures(
             metrics,
             history,

@@ -7,7 +7,7 @@ use partita_check::{Figure, Interval, Metrics, Phase, Recovery, Windows};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, Footprint, MisuseLog, NodeId, NodeSet, Simulation, SpanTrees};
 use partita_kernel::{Span, Time};
-use partita_load::{History, Recording};
+use partita_load::{Counted, History, Recording};
 use partita_store::ExternalRun;
 
 use crate::model::hypothesis::Hypothesis;
@@ -17,6 +17,7 @@ use crate::model::revision::ForeignFailure;
 use crate::model::scenario::{Home, Scenario};
 use crate::observe::aftermath::Aftermath;
 use crate::observe::guard_uses::{GuardUse, guard_uses};
+use crate::observe::outages::OutageScans;
 use crate::observe::{batches, demand};
 use crate::run::active::{ActiveRun, Draws, RunStage};
 use crate::run::ending::Ending;
@@ -85,6 +86,8 @@ pub(crate) struct FinishedRun<'a> {
     /// The windows of figures and reports, whose `during` has the faults from their start, and whose `after` follows the last one.
     pub(crate) reported_windows: Windows,
     pub(crate) metrics: Metrics,
+    /// The outages among the operations that were due before the end of the folded ones.
+    pub(crate) folded_outages: Option<OutageScans>,
     /// For each operation: whether the faults made an answer impossible.
     pub(crate) unavailable_by_design: Vec<bool>,
     /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
@@ -132,7 +135,12 @@ impl<'a> FinishedRun<'a> {
             overdue: overdue.filter(|&(_, at)| windows.contains(Phase::Always, at)).collect(),
             final_reads: final_reads.len(),
             final_reads_start,
-            metrics: Metrics::of(&recording.history, &windows, Phase::Always),
+            metrics: Metrics::in_phase(
+                Counted::all(&recording.history, &recording.folded().groups),
+                &windows,
+                Phase::Always,
+            ),
+            folded_outages: None,
             unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
             batches: batches::progress(scenario, &recording, now),
             figures: OnceCell::new(),
@@ -223,7 +231,7 @@ pub(crate) fn start_of_recovery(fault: &FaultReport) -> Time {
 }
 
 /// Returns the judged and the reported phases of a run, from the times at which its faults were active.
-fn windows(scenario: &Scenario, faults: &[FaultReport]) -> (Windows, Windows) {
+pub(crate) fn windows(scenario: &Scenario, faults: &[FaultReport]) -> (Windows, Windows) {
     let interval = |fault: &FaultReport| Some(Interval { start: fault.start?, end: start_of_recovery(fault) });
     let active: Vec<_> = faults.iter().filter_map(interval).collect();
 

@@ -414,11 +414,14 @@ impl<'a> LoadWindow<'a> {
             Some(Named::Client(client)) => client..client + 1,
             _ => 0..recording.history.clients.len() as u32,
         };
-        let counted =
-            clients.flat_map(|client| recording.operations_of(client)).filter(|(_, it)| self.counts(it.intended));
-        counted.fold((0, 0), |(sent, operations), (index, _)| {
-            (sent + u64::from(recording.attempts()[index]), operations + 1)
-        })
+
+        let kept = clients.clone().flat_map(|client| recording.operations_of(client));
+        let kept = kept.map(|(index, it)| (it.intended, u64::from(recording.attempts()[index]), 1));
+        let folded = clients.flat_map(|client| recording.folded_of(client));
+        let folded = folded.map(|group| (group.example.intended, group.attempts, group.latencies.count()));
+
+        let counted = kept.chain(folded).filter(|&(due, ..)| self.counts(due));
+        counted.fold((0, 0), |(sent, operations), (_, attempts, count)| (sent + attempts, operations + count))
     }
 
     /// Counts the calls that a client has sent, or that services have received.

@@ -10,6 +10,7 @@ use partita_host::{
     WAITED, shard_name,
 };
 use partita_kernel::{Arrange, Span, Time};
+use partita_load::Counted;
 
 use crate::observe::demand;
 use crate::observe::finished::FinishedRun;
@@ -99,10 +100,10 @@ fn has_load_figures(load: &LoadWindow<'_>) -> bool {
 
 fn of_client(load: &LoadWindow<'_>, client: u32) -> NamedQuantities {
     let (sent, operations) = load.attempts_of(Some(Named::Client(client)));
-    let operations_of = load.run.recording.operations_of(client).map(|(_, operation)| operation);
-    let reads = operations_of.filter(|operation| operation.request.is_read() && load.counts(operation.intended));
-    let answered = reads.clone().filter(|read| read.outcome.is_answered()).count() as u64;
-    let degraded = reads.filter(|read| read.is_degraded()).count() as u64;
+    let all = load.run.recording.counted_of(client);
+    let reads = all.filter(|operation| operation.request.is_read() && load.counts(operation.intended));
+    let answered = reads.clone().filter(|read| read.outcome.is_answered()).map(Counted::count).sum();
+    let degraded = reads.filter(|read| read.is_degraded()).map(Counted::count).sum();
     vec![("attempts_per_operation", ratio(sent, operations)), ("degraded", ratio(degraded, answered))]
 }
 
@@ -124,11 +125,16 @@ fn direct_operations(
     let mut served = vec![Served::default(); parts as usize];
     // Final reads come after the window.
     let clients = (0..).zip(&scenario.clients).filter(|(_, client)| client.service == service);
-    for (index, operation) in clients.flat_map(|(client, _)| recording.operations_of(client)) {
-        if load.counts(operation.intended) && demand::own_limit_of(recording, index).is_none() {
+    for (client, _) in clients {
+        let sent =
+            recording.operations_of(client).filter(|&(index, _)| demand::own_limit_of(recording, index).is_none());
+        let all =
+            sent.map(|(_, operation)| Counted::One(operation)).chain(recording.folded_of(client).map(Counted::Group));
+
+        for operation in all.filter(|operation| load.counts(operation.intended)) {
             let part = &mut served[part_of(&operation.request) as usize];
-            part.asked += 1;
-            part.answered += u64::from(operation.outcome.is_answered());
+            part.asked += operation.count();
+            part.answered += operation.count() * u64::from(operation.outcome.is_answered());
         }
     }
     served
@@ -278,7 +284,8 @@ fn total_time(load: &LoadWindow<'_>, (named, nodes): (Named, &[NodeId]), waits: 
             let operations = load.run.recording.operations_of(client).map(|(_, operation)| operation);
             let start = Time::ZERO + load.run.scenario.warm_up;
             let times = operations.map(|operation| operation.completed.since(operation.invoked.max(start)));
-            times.fold(Span::ZERO, |sum, span| sum + span).as_nanos().max(waits)
+            let folded = load.run.recording.folded_of(client).map(|group| group.open_time);
+            times.chain(folded).fold(Span::ZERO, |sum, span| sum + span).as_nanos().max(waits)
         }
     }
 }

@@ -1,5 +1,8 @@
 //! The figures that operators ask for first: the longest outage, and the time to recover.
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
 use partita_check::{Figure, Quantity, Subject};
 use partita_fault::FaultReport;
 use partita_kernel::{Arrange, Span, Time};
@@ -38,6 +41,10 @@ impl Demand {
     }
 }
 
+pub(crate) fn start_of_faults(faults: &[FaultReport]) -> Time {
+    faults.iter().filter_map(|fault| fault.start).min().unwrap_or(Time::MAX)
+}
+
 /// Returns the time from which a recovery is measured.
 pub(crate) fn end_of_faults(run: &FinishedRun<'_>) -> Option<Time> {
     let end_of = |fault: &FaultReport| fault.started.then(|| start_of_recovery(fault));
@@ -50,18 +57,26 @@ pub(crate) fn longest_among<'a>(
     run: &FinishedRun<'_>,
     operations: impl Iterator<Item = &'a Operation>,
 ) -> Option<(Time, Time)> {
-    let start = Time::ZERO + run.scenario.warm_up;
-    let mut demands: Vec<_> = operations.map(Demand::of).filter(|demand| demand.end >= start).collect();
+    let mut demands: Vec<_> = operations.map(Demand::of).collect();
     demands.arrange_by_key(|demand| demand.due);
-    longest_outage(demands.into_iter(), start)
+
+    let mut scan = OutageScan::new(Time::ZERO + run.scenario.warm_up);
+    demands.into_iter().for_each(|demand| scan.add(demand));
+    scan.finish()
+}
+
+/// Returns the latency above which the faults have held an operation up.
+pub(crate) fn too_slow(operations: &[Operation], first_fault: Time) -> Span {
+    let before = operations.iter().filter(|it| it.completed < first_fault && it.outcome.is_answered());
+    before.map(Operation::latency).max().unwrap_or_default() + HELD_UP
 }
 
 /// Returns the figures of all clients together, and of each.
 pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let FinishedRun { scenario, recording, .. } = run;
-    let start = Time::ZERO + scenario.warm_up;
     let (operations, overdue) =
         (&recording.history.operations, demand::overdue(scenario, recording).collect::<Vec<_>>());
+
     // A long history leaves no room for a copy, so the lists below hold indices of the operations, followed by the overdue ones.
     let demand = |&index: &u32| match operations.get(index as usize) {
         Some(operation) => Demand::of(operation),
@@ -71,61 +86,132 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
             Demand { client: it.client, is_write, due, end: due + it.waited, is_answered: false }
         }
     };
+    let start = Time::ZERO + scenario.warm_up;
     let mut all: Vec<u32> = (0..(operations.len() + overdue.len()) as u32).collect();
     all.retain(|index| (demand(index).client as usize) < scenario.clients.len() && demand(index).end >= start);
     all.arrange_by_key(|index| demand(index).due);
+
+    let mut scans = run.folded_outages.clone().unwrap_or_else(|| OutageScans::new(scenario));
+    let scanned_until = recording.folded().until();
+    all.iter().map(demand).filter(|it| it.due >= scanned_until).for_each(|it| scans.add(it));
+
+    // The subjects are in the order of the scans. A single client has no subject of its own.
+    let mut by_subject = vec![Vec::new(); scans.by_subject.len()];
     let healed = end_of_faults(run);
-    let first_start = run.faults.iter().filter_map(|fault| fault.start).min().unwrap_or(Time::MAX);
-    let before =
-        recording.history.operations.iter().filter(|it| it.completed < first_start && it.outcome.is_answered());
-    let too_slow = before.map(|it| it.completed.since(it.intended)).max().unwrap_or_default() + HELD_UP;
-    let measure = |indices: &[u32]| {
-        let demands = || indices.iter().map(demand);
-        let writes: Vec<_> = indices.iter().copied().filter(|index| demand(index).is_write).collect();
-        let recovery =
-            healed.map_or(Quantity::Nothing, |healed| recovered_after(scenario, demands(), too_slow, healed));
-        let outages = [longest_outage(demands(), start), longest_outage(writes.iter().map(demand), start)];
+    if healed.is_some() {
+        for index in &all {
+            by_subject.get_mut(1 + demand(index).client as usize).into_iter().for_each(|own| own.push(*index));
+        }
+        by_subject[0] = all;
+    }
+
+    let too_slow = too_slow(operations, start_of_faults(&run.faults));
+    let mut measured = Vec::new();
+    for (scans, indices) in scans.by_subject.into_iter().zip(&by_subject) {
         let [of_all, of_writes] =
-            outages.map(|it| it.map_or(Quantity::Nothing, |(from, to)| Quantity::Time(to.since(from))));
-        [of_all, of_writes, recovery]
-    };
-    let whole = measure(&all);
-    let mut by_client = vec![Vec::new(); if scenario.clients.len() > 1 { scenario.clients.len() } else { 0 }];
-    all.iter()
-        .for_each(|&it| by_client.get_mut(demand(&it).client as usize).into_iter().for_each(|own| own.push(it)));
-    let of_clients = scenario.clients.iter().enumerate().map(|(index, client)| {
-        (Subject::Client(client.name.clone()), by_client.get(index).map_or(whole, |own| measure(own)))
-    });
+            scans.map(|scan| scan.finish().map_or(Quantity::Nothing, |(from, to)| Quantity::Time(to.since(from))));
+        let recovery = healed.map(|healed| recovered_after(scenario, indices.iter().map(demand), too_slow, healed));
+        measured.push([of_all, of_writes, recovery.unwrap_or(Quantity::Nothing)]);
+    }
+
+    let of_clients = (1..)
+        .zip(&scenario.clients)
+        .map(|(place, client)| (Subject::Client(client.name.clone()), *measured.get(place).unwrap_or(&measured[0])));
     let named = |(subject, quantities): (Subject, [Quantity; 3])| {
         let names = ["longest_outage", "longest_write_outage", "recovered_after"].into_iter().zip(quantities);
         names.map(move |(name, quantity)| Figure { name, subject: subject.clone(), quantity })
     };
-    std::iter::once((Subject::Run, whole)).chain(of_clients).flat_map(named).collect()
+    std::iter::once((Subject::Run, measured[0])).chain(of_clients).flat_map(named).collect()
 }
 
-/// Returns the longest interval from the due time of an operation to the next answer to anyone, from `start` on. If no answer
-/// follows, it lasts until the last failure. `demands` is sorted by due time.
-fn longest_outage(demands: impl Iterator<Item = Demand> + Clone, start: Time) -> Option<(Time, Time)> {
-    let mut answers: Vec<_> = demands.clone().filter(|it| it.is_answered).map(|it| it.end).collect();
-    answers.sort_unstable();
-    let last_end = demands.clone().map(|it| it.end).max()?;
+/// The searches for the longest outages of a run.
+#[derive(Clone)]
+pub(crate) struct OutageScans {
+    /// For all clients, and then for each if there are several: a scan of all operations, and one of the writes.
+    by_subject: Vec<[OutageScan; 2]>,
+}
 
-    let mut longest = (start, start);
-    let mut next = 0;
-    for demand in demands {
-        let begin = demand.due.max(start);
-        while answers.get(next).is_some_and(|&answer| answer <= begin) {
-            next += 1;
-        }
+impl OutageScans {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
+        let scan = OutageScan::new(Time::ZERO + scenario.warm_up);
+        let subjects = if scenario.clients.len() > 1 { 1 + scenario.clients.len() } else { 1 };
+        Self { by_subject: vec![[scan.clone(), scan]; subjects] }
+    }
 
-        // A fallback may answer at the very instant at which its operation is due.
-        let next_answer = answers.get(next).copied().unwrap_or(last_end);
-        let end = if demand.is_answered { next_answer.min(demand.end) } else { next_answer };
-        if end.since(begin) > longest.1.since(longest.0) {
-            longest = (begin, end);
+    /// Adds an operation that was due no sooner than the earlier ones.
+    pub(crate) fn add_operation(&mut self, operation: &Operation) {
+        self.add(Demand::of(operation));
+    }
+
+    fn add(&mut self, demand: Demand) {
+        for subject in [0, 1 + demand.client as usize] {
+            let Some([of_all, of_writes]) = self.by_subject.get_mut(subject) else { continue };
+            of_all.add(demand);
+            if demand.is_write {
+                of_writes.add(demand);
+            }
         }
     }
-    Some(longest)
+}
+
+/// Finds the longest interval from the due time of an operation to the next answer to anyone, from `start` on. If no answer follows,
+/// it lasts until the last failure. The operations come in the order of their due times.
+#[derive(Clone)]
+struct OutageScan {
+    start: Time,
+    /// The answers that the scan has not passed yet.
+    answers: BinaryHeap<Reverse<Time>>,
+    /// The first due time that no answer has followed yet.
+    waiting_since: Option<Time>,
+    last_end: Option<Time>,
+    longest: (Time, Time),
+}
+
+impl OutageScan {
+    const fn new(start: Time) -> Self {
+        Self { start, answers: BinaryHeap::new(), waiting_since: None, last_end: None, longest: (start, start) }
+    }
+
+    fn add(&mut self, demand: Demand) {
+        if demand.end < self.start {
+            return;
+        }
+        let begin = demand.due.max(self.start);
+        self.pass_answers(begin);
+
+        // A fallback may answer at the very instant at which its operation is due.
+        if !demand.is_answered || demand.end > begin {
+            self.waiting_since.get_or_insert(begin);
+        }
+        if demand.is_answered {
+            self.answers.push(Reverse(demand.end));
+        }
+        self.last_end = self.last_end.max(Some(demand.end));
+    }
+
+    fn pass_answers(&mut self, until: Time) {
+        while let Some(&Reverse(answer)) = self.answers.peek()
+            && answer <= until
+        {
+            self.answers.pop();
+            self.end_wait(answer);
+        }
+    }
+
+    fn end_wait(&mut self, end: Time) {
+        if let Some(begin) = self.waiting_since.take_if(|begin| *begin < end)
+            && end.since(begin) > self.longest.1.since(self.longest.0)
+        {
+            self.longest = (begin, end);
+        }
+    }
+
+    /// Returns the longest outage, or `None` if there was no operation.
+    fn finish(mut self) -> Option<(Time, Time)> {
+        self.pass_answers(Time::MAX);
+        self.end_wait(self.last_end?);
+        Some(self.longest)
+    }
 }
 
 /// Returns the time from the end of the last fault until the last failure, or the last answer that the faults have held up.

@@ -153,7 +153,7 @@ impl RunInProgress<'_> {
     /// Runs to the end.
     pub fn finish(mut self) -> Run {
         let ended_early = self.ended.unwrap_or_else(|| self.active.drive(ActiveRun::next_step));
-        conclude(self.active, ended_early, Needs::CAUSES, false)
+        conclude(self.active, ended_early, None, Needs::CAUSES, false)
     }
 
     /// The name of a node.

@@ -17,15 +17,16 @@ impl Scenario {
         if self.deep.is_some() {
             return MemoryForecast::of_operations(self, 0);
         }
-        let drawn = self.varied.as_ref().and_then(|varied| varied.draw(seed).ok());
+        let drawn = self.draw(seed).ok().flatten();
         let scenario = drawn.as_ref().map_or(self, |(scenario, _)| scenario);
 
         let load = ExpectedLoad::new(scenario, &scenario.plan);
-        let least = MemoryForecast::of_operations(scenario, load.least());
+        let least = MemoryForecast::of_operations(scenario, load.least_kept(scenario));
         let is_small = load.is_known() && load.least().saturating_mul(COSTLY_OPERATION) < LONG.min(least.limit);
 
-        // A pilot of a program would leave its traces in statics, and might be the only run that is refused.
-        if is_small || !scenario.programs().is_empty() {
+        // A pilot of a program would leave its traces in statics, and might be the only run that is refused. The memory of a folded run
+        // does not follow its operations.
+        if is_small || scenario.is_folded() || !scenario.programs().is_empty() {
             return least;
         }
 
@@ -36,7 +37,7 @@ impl Scenario {
     /// The number of simultaneous runs whose forecasts together stay within the memory limit; at least one.
     pub fn runs_at_once(&self) -> usize {
         // Some seeds of a deep search keep the file's load and duration.
-        let least = MemoryForecast::of_operations(self, ExpectedLoad::new(self, &self.plan).least());
+        let least = MemoryForecast::of_operations(self, ExpectedLoad::new(self, &self.plan).least_kept(self));
         let runs = least.limit / self.forecast(self.seed).needed.max(least.needed).max(1);
         usize::try_from(runs).unwrap_or(usize::MAX).max(1)
     }

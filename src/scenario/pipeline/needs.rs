@@ -85,6 +85,11 @@ impl Needs<'_> {
         self.page || self.export
     }
 
+    /// Whether single operations are read, so that the history must not be folded.
+    pub(super) const fn reads_operations(self) -> bool {
+        self.requests || self.script || self.has_trace()
+    }
+
     /// Returns the records that the host keeps for the scenario that the seed has drawn.
     pub(super) fn records(self, scenario: &Scenario) -> OptionalRecords {
         OptionalRecords {

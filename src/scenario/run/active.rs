@@ -100,6 +100,8 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) frozen: Vec<NodeId>,
     pub(crate) life_cycles: LifeCycles,
     pub(crate) expected: ExpectedLoad,
+    /// See [`Scenario::depth_of_derived_keys`]. A short run never asks for it.
+    key_depth: OnceCell<Option<u32>>,
     pub(crate) processes: Option<Arc<dyn ExternalRun>>,
     /// The place for the scenario that takes over once a tour has decided the duration.
     pub(crate) scenario_after_tour: Option<&'a OnceCell<Scenario>>,
@@ -255,6 +257,7 @@ impl<'a> ActiveRun<'a> {
             frozen: Vec::new(),
             life_cycles,
             expected,
+            key_depth: OnceCell::new(),
             processes,
             scenario_after_tour: None,
         })
@@ -315,6 +318,10 @@ impl<'a> ActiveRun<'a> {
             }
             Step::Token { class: class::CHECK, .. } => {}
             Step::Token { class: class::CLIENT, .. } => {
+                if matches!(self.stage, RunStage::Load) && self.simulation.should_expire_keys() {
+                    self.expire_keys();
+                }
+
                 let now = self.simulation.now();
                 match &mut self.stage {
                     RunStage::Recovery(probing) if !self.load.is_due(now) => probing.wake(&mut self.simulation),
@@ -356,6 +363,12 @@ impl<'a> ActiveRun<'a> {
             _ => {}
         }
         None
+    }
+
+    fn expire_keys(&mut self) {
+        if let Some(depth) = *self.key_depth.get_or_init(|| self.scenario.depth_of_derived_keys()) {
+            self.simulation.expire_keys(self.load.open_keys(), depth);
+        }
     }
 
     /// Whether the run was cancelled.

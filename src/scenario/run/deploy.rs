@@ -52,7 +52,7 @@ impl Scenario {
         for (number, service) in self.services.iter().enumerate() {
             let ServiceSpec { name, what, machine, placement, .. } = service;
             let may_lose_writes = what.declaration().reports_destroyed_writes && self.may_kill(service);
-            let order = needs.order || behind_queues.contains(&number) || may_lose_writes;
+            let order = !self.is_folded() && (needs.order || behind_queues.contains(&number) || may_lose_writes);
             let watched = Watched { invariants: needs.invariants, order };
             what.deploy(name, placement, &machine.host, watched, others(number), &mut builder);
         }

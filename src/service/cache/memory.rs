@@ -1,9 +1,9 @@
 //! The contents of a cache.
 
-use std::collections::BTreeMap;
+use std::collections::VecDeque;
 
 use partita_host::{CausalContext, Key, Request, Value, View};
-use partita_kernel::{Span, Time};
+use partita_kernel::{Span, Table, Time};
 
 /// A cached value.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,42 +23,54 @@ pub(super) struct Remembered {
 #[derive(Clone, Debug)]
 pub(super) struct Lru {
     capacity: usize,
-    objects: BTreeMap<Key, (u64, Remembered)>,
-    /// The objects by their last use.
-    by_use: BTreeMap<u64, Key>,
+    /// The objects by their keys, each with its last use.
+    objects: Table<u64, (u64, Remembered)>,
+    /// The uses in their order. Only the last use of each object counts, and the others are removed from time to time.
+    by_use: VecDeque<(u64, Key)>,
     uses: u64,
 }
 
 impl Lru {
     pub(super) const fn new(capacity: usize) -> Self {
-        Self { capacity, objects: BTreeMap::new(), by_use: BTreeMap::new(), uses: 0 }
+        Self { capacity, objects: Table::new(), by_use: VecDeque::new(), uses: 0 }
     }
 
     /// Returns the value of an object, and marks it as recently used.
     pub(super) fn get(&mut self, key: Key) -> Option<&Remembered> {
-        let (used, remembered) = self.objects.get_mut(&key)?;
-        self.uses += 1;
-        self.by_use.remove(&std::mem::replace(used, self.uses));
-        self.by_use.insert(self.uses, key);
+        let this_use = self.note_use(key);
+        let (used, remembered) = self.objects.get_mut(key.0)?;
+        *used = this_use;
         Some(remembered)
     }
 
     pub(super) fn put(&mut self, key: Key, remembered: Remembered) {
         self.forget(key);
-        if self.objects.len() >= self.capacity
-            && let Some((_, oldest)) = self.by_use.pop_first()
+        while self.objects.len() >= self.capacity
+            && let Some(oldest) = self.by_use.pop_front()
         {
-            self.objects.remove(&oldest);
+            if is_last_use(&self.objects, oldest) {
+                self.forget(oldest.1);
+            }
         }
-        self.uses += 1;
-        self.by_use.insert(self.uses, key);
-        self.objects.insert(key, (self.uses, remembered));
+
+        let this_use = self.note_use(key);
+        self.objects.insert(key.0, (this_use, remembered));
     }
 
     pub(super) fn forget(&mut self, key: Key) {
-        if let Some((used, _)) = self.objects.remove(&key) {
-            self.by_use.remove(&used);
+        self.objects.remove(key.0);
+    }
+
+    /// Returns the number of a new use. A cache without a limit evicts nothing, and so keeps no order.
+    fn note_use(&mut self, key: Key) -> u64 {
+        self.uses += 1;
+        if self.capacity < usize::MAX {
+            if self.by_use.len() > 2 * self.objects.len() {
+                self.by_use.retain(|&earlier| is_last_use(&self.objects, earlier));
+            }
+            self.by_use.push_back((self.uses, key));
         }
+        self.uses
     }
 
     /// Shows each value to checks, as a fill whose `lease` is the reading of the monotonic clock at which the value expires.
@@ -66,10 +78,10 @@ impl Lru {
         if !view.is_for_checks {
             return;
         }
-        for (&key, (_, known)) in &self.objects {
+        for (key, (_, known)) in self.objects.sorted() {
             let expiry = (known.asked + (lifetime - known.sooner)).as_nanos();
             let lease = i64::try_from(expiry).unwrap_or(i64::MAX);
-            view.captured(Request::Fill { key, value: Some(known.value.clone()), lease });
+            view.captured(Request::Fill { key: Key(key), value: Some(known.value.clone()), lease });
         }
     }
 
@@ -77,6 +89,10 @@ impl Lru {
     fn len(&self) -> usize {
         self.objects.len()
     }
+}
+
+fn is_last_use(objects: &Table<u64, (u64, Remembered)>, (number, key): (u64, Key)) -> bool {
+    objects.get(key.0).is_some_and(|&(last, _)| last == number)
 }
 
 #[cfg(test)]

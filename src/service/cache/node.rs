@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use partita_call::{CallSite, Directive, Done, Ticket};
 use partita_host::{
-    Activity, Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request,
-    RequestId, Terms, Trail, Value, View,
+    Activity, Birth, CallError, CallId, CausalContext, Context, GuardAccount, IdempotencyKey, Key, Node, NotDone,
+    Reply, Request, RequestId, Terms, Trail, Value, View,
 };
 use partita_kernel::{Draw, Purpose, Span, Time};
 
@@ -444,6 +444,10 @@ impl Node for CacheNode {
         let sent = self.calls.values().map(|fetch| &fetch.forwarded);
         let held = self.held.values().flatten().map(|(_, forwarded, _)| forwarded);
         sent.chain(held).map(|forwarded| (&forwarded.request, &forwarded.terms)).collect()
+    }
+
+    fn keys_of_background_work(&self) -> Vec<IdempotencyKey> {
+        self.behind.values().filter_map(|behind| behind.write.terms.idempotency).collect()
     }
 
     fn observe(&self, view: &mut View) {

@@ -46,6 +46,11 @@ impl GuardedCacheCalls {
         self.calls.get(&(site, call)).map(|call| (&call.outgoing, call.span))
     }
 
+    /// Returns what the open calls send.
+    pub(super) fn requests(&self) -> impl Iterator<Item = &OutgoingRequest> {
+        self.calls.values().map(|call| &call.outgoing)
+    }
+
     /// Forgets a lookup whose strand has ended. Returns whether it was open.
     pub(super) fn forget(&mut self, site: usize, call: u64) -> bool {
         self.calls.remove(&(site, call)).is_some()

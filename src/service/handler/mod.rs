@@ -25,6 +25,7 @@ mod renewal;
 mod saga;
 mod side_call;
 mod sites;
+mod spares;
 mod spec;
 mod strand;
 mod worker;

@@ -24,6 +24,7 @@ use super::program::HandlerProgram;
 use super::renewal::Renewals;
 use super::saga::Saga;
 use super::side_call::OutgoingRequest;
+use super::spares::SpareBoxes;
 use super::strand::{Awaited, Parent, Strand, StrandNumbers};
 use super::worker::QueueCall;
 use super::{Cx, Deadlines, Handler, Work};
@@ -67,6 +68,8 @@ pub struct HandlerNode {
     /// The probes that wait at the entry, each with its first instruction.
     pub(super) probes_at_entry: BTreeMap<u64, usize>,
     pub(super) strands: Table<u64, Box<Strand>>,
+    spare_jobs: SpareBoxes<ActiveRequest>,
+    pub(super) spare_strands: SpareBoxes<Strand>,
     pub(super) computing: Table<ComputationId, u64>,
     /// The strands that call, each with the place of its step, by site and by the number of the call there.
     pub(super) calling: Vec<Table<u64, (u64, usize)>>,
@@ -180,6 +183,8 @@ impl HandlerNode {
             probes: BTreeSet::new(),
             probes_at_entry: BTreeMap::new(),
             strands: Table::new(),
+            spare_jobs: SpareBoxes::new(),
+            spare_strands: SpareBoxes::new(),
             computing: Table::new(),
             asked: Table::new(),
             pooled: BTreeMap::new(),
@@ -283,8 +288,8 @@ impl HandlerNode {
             job.strands.iter().rev().for_each(|strand| self.unlock((strand, job.span), usize::MAX, cx));
         }
         if let Some(strand) = job.strands.only() {
-            self.strands.remove(strand);
-            return;
+            self.strands.remove(strand).into_iter().for_each(|strand| self.spare_strands.keep(strand));
+            return self.spare_jobs.keep(job);
         }
         let left = job.strands.iter().filter_map(|strand| Some((strand, self.strands.remove(strand)?)));
         let left: Vec<_> = left.collect();
@@ -372,7 +377,7 @@ impl Node for HandlerNode {
             return cx.reply(id, Reply::NotDone(NotDone::Failed));
         }
         let trail = Trail { hops: passed.hops + 1, ..passed };
-        let job = Box::new(ActiveRequest {
+        let job = self.spare_jobs.boxed(ActiveRequest {
             origin,
             span: id.into(),
             request,
@@ -487,6 +492,13 @@ impl Node for HandlerNode {
     fn requests_in_progress(&self) -> Vec<(&Request, &Terms)> {
         let jobs = self.jobs.sorted().into_iter().filter(|(_, job)| matches!(job.origin, Origin::Caller(_)));
         jobs.map(|(_, job)| (&job.request, &job.terms)).collect()
+    }
+
+    fn keys_of_background_work(&self) -> Vec<IdempotencyKey> {
+        let jobs = self.jobs.sorted().into_iter().filter(|(_, job)| !matches!(job.origin, Origin::Caller(_)));
+        let calls = self.releases.values().map(|(release, _)| release).chain(self.guarded_cache_calls.requests());
+        let terms = jobs.map(|(_, job)| &job.terms).chain(calls.map(|call| &call.terms));
+        terms.filter_map(|terms| terms.idempotency).collect()
     }
 
     fn observe(&self, view: &mut View) {

@@ -139,7 +139,7 @@ pub(super) struct PartialAnswer {
 
 impl HandlerNode {
     pub(super) fn begin(&mut self, job: u64, parent: Option<Parent>, next: usize) -> u64 {
-        let strand = Box::new(Strand { job, parent, next, ..Strand::default() });
+        let strand = self.spare_strands.boxed(Strand { job, parent, next, ..Strand::default() });
         let number = self.number();
         self.jobs.get_mut(job).into_iter().for_each(|job| job.strands.push(number));
         self.strands.insert(number, strand);

@@ -30,20 +30,22 @@ pub(super) fn push(fields: &mut Vec<KeyField>, field: KeyField) -> u32 {
 /// A hash of zero marks a vacant slot.
 #[derive(Clone, Copy, Debug, Default)]
 #[repr(C, packed(4))]
-pub(super) struct KeySlot {
+pub(super) struct KeySlot<G: Copy = u32> {
     pub(super) hash: u64,
     pub(super) first_field: u32,
+    /// The generation in which the hash was last used. An archive saves these bytes.
+    pub(super) generation: G,
 }
 
 /// A hash table with linear probing. Its owner has to [`resize`](Self::resize) it so that a slot is always vacant.
 #[derive(Clone, Debug, Default)]
-pub(super) struct KeySlots {
-    pub(super) all: Vec<KeySlot>,
+pub(super) struct KeySlots<G: Copy = u32> {
+    pub(super) all: Vec<KeySlot<G>>,
     /// The number of slots that are used.
     pub(super) len: usize,
 }
 
-impl KeySlots {
+impl<G: Copy + Default> KeySlots<G> {
     /// Returns the place of a hash as `Ok`, or else the vacant place that it would get.
     #[inline]
     pub(super) fn find(&self, hash: u64) -> Result<usize, usize> {
@@ -61,12 +63,18 @@ impl KeySlots {
 
     /// Sets the list of a hash, and returns its place.
     #[inline]
-    pub(super) fn insert(&mut self, slot: KeySlot) -> usize {
+    pub(super) fn insert(&mut self, slot: KeySlot<G>) -> usize {
         let found = self.find(slot.hash);
         self.len += usize::from(found.is_err());
         let (Ok(place) | Err(place)) = found;
         self.all[place] = slot;
         place
+    }
+
+    /// Removes all entries, and keeps the slots.
+    pub(super) fn clear(&mut self) {
+        self.all.fill(KeySlot::default());
+        self.len = 0;
     }
 
     /// Changes the number of slots, and keeps the entries.

@@ -136,6 +136,11 @@ impl Core {
         self.nodes[call.caller.0 as usize].service != CLIENT
     }
 
+    /// Returns the keys under which the results of the open calls will be counted.
+    pub(crate) fn keys_of_open_calls(&self) -> impl Iterator<Item = Option<IdempotencyKey>> {
+        self.calls.ends().filter_map(|(id, ..)| Some(self.measures.calls.as_ref()?.pending.get(id)?.key))
+    }
+
     pub(crate) fn measure_call(
         &mut self,
         id: CallId,

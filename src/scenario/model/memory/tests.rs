@@ -1,4 +1,4 @@
-//! Loads at and beyond the memory limit. An operation counts 360 bytes, a kept call 450, and the key of a call between services 20.
+//! Loads at and beyond the memory limit. An operation counts 360 bytes, and a kept call 450.
 
 use serde_json::{Value, json};
 
@@ -99,11 +99,11 @@ fn a_forecast_counts_the_calls_that_are_made_and_kept() {
     };
 
     // Two million operations, half of which make a further call.
-    assert_megabytes(&scenario(&changes), 2 * 360 + 20);
+    assert_megabytes(&scenario(&changes), 2 * 360);
 
     // Those calls are kept for the store's history.
     let of_store = ("/hypothesis/always", json!([{ "of": "store", "availability": { "at_least": "99%" } }]));
-    assert_megabytes(&scenario(&[&changes[..], &[of_store]].concat()), 2 * 360 + 20 + 450);
+    assert_megabytes(&scenario(&[&changes[..], &[of_store]].concat()), 2 * 360 + 450);
 }
 
 #[test]

@@ -1,0 +1,89 @@
+//! Which runs may fold their history: add up the answered operations of open loads as they end, instead of keeping them.
+//!
+//! Failed and degraded operations stay in the history, because checks, figures and notes examine each of them.
+
+use std::borrow::Cow;
+
+use partita_check::Expectation;
+use partita_load::{Arrivals, Generated, Latencies, Workload};
+
+use crate::model::descriptor::JudgedBy;
+use crate::model::hypothesis::Clause;
+use crate::model::memory::ExpectedLoad;
+use crate::model::scenario::{ClientSpec, Scenario};
+
+/// The wishes of a caller that reads no single operation of its runs.
+#[derive(Clone, Copy, Debug)]
+pub struct Folding {
+    /// Whether the figures of data are read, such as `stale_reads`. They need the history of a system with a store.
+    pub reads_data: bool,
+    /// The number of operations from which a run is folded. It also folds in steps of about this size.
+    pub least_operations: u64,
+}
+
+impl Folding {
+    /// The verdict and all figures, as in a row of a sweep.
+    pub const FIGURES: Self = Self { reads_data: true, least_operations: 5_000 };
+
+    /// The verdict, the notes and the figures of load, as in the short report of a run that holds.
+    pub const SHORT_REPORT: Self = Self { reads_data: false, ..Self::FIGURES };
+}
+
+impl ClientSpec {
+    /// Whether its operations can be folded. The estimate of the requests that a closed loop has suppressed needs each of them.
+    pub(crate) const fn is_foldable(&self) -> bool {
+        matches!(self.written.workload, Workload::Generated(Generated { arrivals: Arrivals::Open { .. }, .. }))
+    }
+}
+
+impl Scenario {
+    pub(crate) const fn is_folded(&self) -> bool {
+        self.context.folding.is_some()
+    }
+
+    /// Returns this scenario with its whole history.
+    pub(crate) fn unfolded(&self) -> Self {
+        let mut scenario = self.clone();
+        scenario.context.folding = None;
+        scenario
+    }
+
+    /// See [`Self::folded`].
+    pub(crate) fn with_folding(scenario: Cow<'_, Self>, folding: Folding) -> Cow<'_, Self> {
+        if scenario.is_folded() || !scenario.can_fold(folding) {
+            return scenario;
+        }
+
+        let mut folded = scenario.into_owned();
+        folded.context.folding = Some(folding);
+        Cow::Owned(folded)
+    }
+
+    fn can_fold(&self, folding: Folding) -> bool {
+        // An operation takes at least three events. A load beyond that limit is better refused at once, for lack of memory.
+        let operations = ExpectedLoad::new(self, &self.plan).of_foldable_clients(self);
+        if !(folding.least_operations..=self.limits.events / 3).contains(&operations) {
+            return false;
+        }
+
+        let has_final_reads = self.final_reads || !self.possibly_opaque_stores.is_empty();
+        let is_drawn_by_hunt = self.deep.is_some() || self.deep_run.is_some();
+
+        self.hypothesis.clauses().iter().all(|clause| self.is_judged_by_sums(clause))
+            && self.clients.iter().all(|client| client.written.batch.is_none())
+            && !(has_final_reads || is_drawn_by_hunt || self.has_own_kinds || self.has_processes())
+            && !(folding.reads_data && self.follows_writes())
+    }
+
+    /// Whether folded operations give an expectation its exact verdict. A deadline looks at the first operations after it, and the
+    /// availability of a service at the calls of other services.
+    fn is_judged_by_sums(&self, clause: &Clause) -> bool {
+        let is_of_sums = match clause.what.judged_by {
+            JudgedBy::Callers(Expectation::Availability { .. }) => true,
+            JudgedBy::Callers(Expectation::Latency { at_most, .. }) => Latencies::is_round(at_most),
+            _ => false,
+        };
+        let is_of_service = clause.subject.as_ref().is_some_and(|name| self.routes.place(&name.value).is_some());
+        is_of_sums && !is_of_service && !self.hypothesis.has_deadline(clause.phase)
+    }
+}
