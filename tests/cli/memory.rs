@@ -192,6 +192,12 @@ fn the_limit_that_a_warning_names_suffices() {
     for arrivals in [json!({ "schedule": rising }), json!({ "closed": closed })] {
         let mut scenario = shop("4s", "2MB");
         scenario["clients"]["users"]["arrivals"] = arrivals;
+
+        // This check keeps the run from folding its history.
+        scenario["hypothesis"]["always"]
+            .as_array_mut()
+            .expect("a list")
+            .push(json!({ "degraded": { "at_most": "1%" } }));
         let folder = folder_with("memory-warning", &scenario);
 
         let limit = suggested_limit(&folder.run("validate s.json", 0).stderr);

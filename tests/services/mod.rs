@@ -24,6 +24,7 @@ mod hits;
 mod hops;
 mod idle_workers;
 mod keepalive;
+mod late_keys;
 mod load;
 mod locks;
 mod measures;

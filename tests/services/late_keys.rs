@@ -1,0 +1,49 @@
+//! The host forgets old operations, but none whose key comes back. Debug builds also assert that in every run.
+
+use partita::check::{Quantity, Verdict};
+use serde_json::{Value as Json, json};
+
+use super::{figure, of_service, run};
+use crate::support::by_tier;
+
+/// Three attempts, between which thousands of other operations pass.
+fn slow_retries() -> Json {
+    json!([{ "retry": { "attempts": 3, "resend_writes": true, "backoff": { "initial": "1s", "jitter": "none" } } }, { "timeout": "50ms" }])
+}
+
+fn handler(steps: Json) -> Json {
+    json!({ "handler": { "replicas": 1, "steps": steps } })
+}
+
+/// A load that fills the table of recent keys several times, except in a debug build.
+fn load(mut client: Json) -> Json {
+    client["arrivals"] = json!({ "constant": by_tier("100/s", "4000/s", "4000/s") });
+    client["timeout"] = json!("10s");
+    json!({ "duration": "6s", "settle": "10s", "only_measures": true, "clients": client })
+}
+
+#[test]
+fn a_retry_after_a_long_backoff_belongs_to_its_operation() {
+    let by_client = (json!([{ "call": "last" }]), json!({ "guards": slow_retries() }));
+    let by_service = (json!([{ "call": "last", "guards": slow_retries() }]), json!({}));
+
+    for (steps, client) in [by_client, by_service] {
+        let run = run(&json!({ "api": handler(steps), "last": handler(json!(["fail"])) }), &load(client));
+        assert_eq!(figure(&run, "attempts_per_operation", &of_service("last")), Some(Quantity::Share(3_000_000_000)));
+    }
+}
+
+/// Each of these systems goes on with a call after it has answered, and the crash makes it repeat that call seconds later.
+#[test]
+fn work_after_the_answer_keeps_its_key() {
+    let behind = json!({ "cache": { "of": "db", "replicas": 1, "ttl": "1s", "writes": { "behind": "500ms" }, "guards": slow_retries() } });
+    let saga = handler(json!([{ "call": "db", "undo": {}, "guards": slow_retries() }, { "wait": "200ms" }, "fail"]));
+
+    for (api, operation) in [(behind, "write"), (saga, "append")] {
+        let mut parts = load(json!({ "operations": { operation: 1 }, "keys": { "uniform": { "count": 10_000 } } }));
+        parts["faults"] = json!([{ "crash": { "where": ["db-0"], "at": "1s", "for": "2s" } }]);
+
+        let run = run(&json!({ "api": api, "db": { "single": {} } }), &parts);
+        assert_eq!((run.verdict, &run.ended_early), (Verdict::Holds, &None), "{:?}", run.checks);
+    }
+}
