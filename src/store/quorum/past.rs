@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use partita_host::CausalContext;
+use partita_kernel::StableHasher;
 
 /// The unique id of a write.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -23,7 +24,26 @@ pub struct Dot {
 /// Nearly every message copies one, so it is a shared, flat list of actors and counters in ascending order. The first pair of an actor
 /// stands for all its writes up to that counter, each further pair for one write beyond a gap.
 #[derive(Clone, PartialEq, Eq, Default)]
-pub struct Past(Arc<Vec<(u64, u64)>>);
+pub struct Past(Arc<SharedPairs>);
+
+#[derive(Clone, Default)]
+struct SharedPairs {
+    pairs: Vec<(u64, u64)>,
+    /// The hash of a [long](LONG) list, from its first use on.
+    hash: OnceLock<u64>,
+}
+
+impl PartialEq for SharedPairs {
+    fn eq(&self, other: &Self) -> bool {
+        self.pairs == other.pairs
+    }
+}
+
+impl Eq for SharedPairs {}
+
+/// A past with more pairs than this is hashed only once. Blind writes leave thousands of siblings with thousands of gaps each, and
+/// every round of anti-entropy hashes them all.
+const LONG: usize = 32;
 
 /// Groups the pairs by actor.
 fn by_actor(mut pairs: &[(u64, u64)]) -> impl Iterator<Item = &[(u64, u64)]> {
@@ -40,9 +60,22 @@ fn starts_with_gap(pairs: &[(u64, u64)]) -> bool {
 
 impl Past {
     pub(super) fn contains(&self, Dot { actor, counter }: Dot) -> bool {
-        let pairs = &self.0[self.0.partition_point(|pair| pair.0 < actor)..];
+        let pairs = &self.0.pairs[self.0.pairs.partition_point(|pair| pair.0 < actor)..];
         pairs.first().is_some_and(|&(first, up_to)| first == actor && counter <= up_to)
             || pairs.binary_search(&(actor, counter)).is_ok()
+    }
+
+    /// Returns a test that is like [`Self::contains`] for ascending dots, and reads the set only once for all of them.
+    pub(super) fn contains_in_order(&self) -> impl FnMut(Dot) -> bool {
+        let (pairs, mut place) = (self.pairs(), 0);
+        move |Dot { actor, counter }| {
+            while pairs.get(place).is_some_and(|&pair| pair < (actor, counter)) {
+                place += 1;
+            }
+            let Some(&next) = pairs.get(place) else { return false };
+            let is_first_of_actor = place == 0 || pairs[place - 1].0 != actor;
+            next.0 == actor && (next.1 == counter || is_first_of_actor)
+        }
     }
 
     pub(super) fn insert(&mut self, Dot { actor, counter }: Dot) {
@@ -50,16 +83,16 @@ impl Past {
     }
 
     pub(super) fn extend(&mut self, other: &Self) {
-        if self.0.is_empty() {
+        if self.0.pairs.is_empty() {
             self.clone_from(other);
         } else {
-            by_actor(&other.0).for_each(|pairs| self.add(pairs));
+            by_actor(other.pairs()).for_each(|pairs| self.add(pairs));
         }
     }
 
     /// Returns the greatest write of each actor.
     pub(super) fn latest(&self) -> impl Iterator<Item = Dot> {
-        by_actor(&self.0).filter_map(<[_]>::last).map(|&(actor, counter)| Dot { actor, counter })
+        by_actor(self.pairs()).filter_map(<[_]>::last).map(|&(actor, counter)| Dot { actor, counter })
     }
 
     /// Adds a write and all earlier ones of its actor.
@@ -70,7 +103,8 @@ impl Past {
     /// Adds the pairs of one actor.
     fn add(&mut self, pairs: &[(u64, u64)]) {
         let &[(actor, up_to), ref beyond @ ..] = pairs else { return };
-        let own = Arc::make_mut(&mut self.0);
+        let SharedPairs { pairs: own, hash } = Arc::make_mut(&mut self.0);
+        hash.take();
         let first = own.partition_point(|pair| pair.0 < actor);
         if own.get(first).is_none_or(|pair| pair.0 != actor) {
             own.insert(first, (actor, 0));
@@ -102,28 +136,28 @@ impl Past {
 
     /// Returns the number of writes in the set.
     pub(super) fn len(&self) -> u64 {
-        by_actor(&self.0).map(|pairs| pairs[0].1 + (pairs.len() - 1) as u64).sum()
+        by_actor(self.pairs()).map(|pairs| pairs[0].1 + (pairs.len() - 1) as u64).sum()
     }
 
     pub(super) fn pairs(&self) -> &[(u64, u64)] {
-        &self.0
+        &self.0.pairs
     }
 
     /// Converts the set to a client's causal context.
     pub(super) fn to_context(&self) -> CausalContext {
-        CausalContext(self.0.to_vec())
+        CausalContext(self.0.pairs.to_vec())
     }
 
     /// Converts a client's causal context to a set of writes.
     pub(super) fn from_context(context: &CausalContext) -> Self {
         // A context that this store has handed out is in the right form already.
         if context.0.is_sorted_by(|one, next| one < next) && by_actor(&context.0).all(starts_with_gap) {
-            return Self(Arc::new(context.0.clone()));
+            return Self(Arc::new(SharedPairs { pairs: context.0.clone(), hash: OnceLock::new() }));
         }
 
         let mut past = Self::default();
         for &(actor, counter) in &context.0 {
-            if past.0.binary_search_by_key(&actor, |pair| pair.0).is_ok() {
+            if past.0.pairs.binary_search_by_key(&actor, |pair| pair.0).is_ok() {
                 past.insert(Dot { actor, counter });
             } else {
                 past.insert_up_to(Dot { actor, counter });
@@ -131,16 +165,29 @@ impl Past {
         }
         past
     }
-}
 
-/// Hashes the set like a map from each actor to its first counter and the set of its other counters. Digests depend on this form.
-impl Hash for Past {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        by_actor(&self.0).count().hash(state);
-        for pairs in by_actor(&self.0) {
+    /// Hashes the set like a map from each actor to its first counter and the set of its other counters.
+    fn hash_pairs(&self, state: &mut impl Hasher) {
+        by_actor(self.pairs()).count().hash(state);
+        for pairs in by_actor(self.pairs()) {
             (pairs[0], pairs.len() - 1).hash(state);
             pairs[1..].iter().for_each(|(_, counter)| counter.hash(state));
         }
+    }
+}
+
+/// Digests depend on this form.
+impl Hash for Past {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if self.pairs().len() <= LONG {
+            return self.hash_pairs(state);
+        }
+        let hash = self.0.hash.get_or_init(|| {
+            let mut hasher = StableHasher::new();
+            self.hash_pairs(&mut hasher);
+            hasher.finish()
+        });
+        hash.hash(state);
     }
 }
 
@@ -149,7 +196,7 @@ impl fmt::Debug for Past {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Past(")?;
         let mut map = f.debug_map();
-        for pairs in by_actor(&self.0) {
+        for pairs in by_actor(self.pairs()) {
             let (actor, up_to) = pairs[0];
             let beyond: BTreeSet<_> = pairs[1..].iter().map(|pair| pair.1).collect();
             map.entry(&actor, &format_args!("Counted {{ up_to: {up_to}, beyond: {beyond:?} }}"));
@@ -180,13 +227,28 @@ mod tests {
             let mut union = Past::default();
             parts.iter().for_each(|part| union.extend(&past(part.clone())));
             let model: BTreeSet<_> = parts.concat().into_iter().collect();
+            let mut contains_in_order = union.contains_in_order();
             for (actor, counter) in (0..4).flat_map(|actor| (1..10).map(move |counter| (actor, counter))) {
+                if (actor + counter) % 3 > 0 {
+                    prop_assert_eq!(contains_in_order(Dot { actor, counter }), model.contains(&(actor, counter)));
+                }
                 prop_assert_eq!(union.contains(Dot { actor, counter }), model.contains(&(actor, counter)));
             }
             prop_assert_eq!(union.len(), model.len() as u64);
             prop_assert_eq!(&Past::from_context(&union.to_context()), &union);
-            prop_assert_eq!(past(model), union);
+            prop_assert_eq!(&past(model), &union);
         }
+    }
+
+    #[test]
+    fn the_hash_of_a_long_past_follows_its_changes() {
+        let gaps = |count: u64| past((1..=count).map(|counter| (1, 2 * counter)));
+        let mut grown = gaps(100);
+        let before = partita_kernel::stable_hash(&grown);
+        grown.insert(Dot { actor: 1, counter: 202 });
+
+        assert_ne!(partita_kernel::stable_hash(&grown), before);
+        assert_eq!(partita_kernel::stable_hash(&grown), partita_kernel::stable_hash(&gaps(101)));
     }
 
     #[test]

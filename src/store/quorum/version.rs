@@ -71,9 +71,13 @@ const MANY_SIBLINGS: usize = 4;
 
 impl Siblings {
     fn add_uncovered(&mut self, version: Version) {
-        let is_blind = matches!(&version.clock, VersionClock::Past(past) if past.pairs().is_empty());
-        if !is_blind {
-            self.newest.retain(|known| !version.supersedes(known));
+        match &version.clock {
+            VersionClock::Past(past) if past.pairs().is_empty() => {}
+            VersionClock::Past(past) => {
+                let mut is_superseded = past.contains_in_order();
+                self.newest.retain(|known| !is_superseded(known.dot));
+            }
+            VersionClock::Wall(_) => self.newest.retain(|known| !version.supersedes(known)),
         }
         let place = self.newest.partition_point(|known| known.dot < version.dot);
         self.newest.insert(place, version);
