@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 
-use partita_report::{Caveats, Onlooker, Side, add_price, changed_beside, page, side_by_side_document};
+use partita_report::{Caveats, Onlooker, Side, add_price, changed_beside, side_by_side_document, write_page};
 use partita_scenario::{Needs, Registry};
 
 use super::destinations::Destination;
@@ -103,7 +103,8 @@ pub(super) fn both(
     let sides = [side(names[0], &one, &runs[0]), side(names[1], &other, &runs[1])];
     if let Some(path) = report {
         let name = iter::once(names[1]).chain(changes_b.iter().map(String::as_str)).collect::<Vec<_>>().join(" ");
-        output.written(writing::write(path, page(&[sides[0], Side { name: &name, ..sides[1] }]).as_bytes()));
+        output
+            .written(writing::write_with(path, |out| write_page(&[sides[0], Side { name: &name, ..sides[1] }], out)));
     }
 
     let price = compared.price(registry, seed..=seed, 1)?;

@@ -32,7 +32,7 @@ pub(super) fn report(
     output: &mut Output<'_>,
 ) -> u8 {
     let DivergentRuns { name, changes, runs: [one, other], found } = of;
-    let trace = |run: &Run| TraceFile::of(name, run);
+    let trace = |run| TraceFile::of(name, run);
     let parts = trace(one).zip(trace(other)).and_then(|(one, other)| difference(&one, &other)).unwrap_or_default();
     match format {
         OutputFormat::Json => {

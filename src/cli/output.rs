@@ -1,6 +1,7 @@
 //! The output streams and the errors of commands.
 
 use std::ffi::OsString;
+use std::fmt::{self, Display, Write as _};
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
@@ -145,6 +146,14 @@ impl<'a> Output<'a> {
         self.say_in_colour(&visible(text));
     }
 
+    /// As [`Self::say`], for a text that is too long to keep. Its formatting stops when standard output fails.
+    pub(super) fn say_long(&mut self, text: &dyn Display) {
+        let mut chunks = Chunks { output: self, pending: String::new() };
+        if write!(chunks, "{text}").is_ok() {
+            chunks.output.say(&chunks.pending);
+        }
+    }
+
     /// Prints a result that has colours, and no other control characters.
     pub(super) fn say_in_colour(&mut self, text: &str) {
         self.suggests_stdin |= text.contains(&format!("{} run - ", self.program))
@@ -231,6 +240,23 @@ impl<'a> Output<'a> {
             }
             None => code,
         }
+    }
+}
+
+/// Prints a text in chunks, because each write to standard output is a system call.
+struct Chunks<'o, 'a> {
+    output: &'o mut Output<'a>,
+    pending: String,
+}
+
+impl fmt::Write for Chunks<'_, '_> {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.pending.push_str(text);
+        if self.pending.len() >= 1 << 16 {
+            self.output.say(&self.pending);
+            self.pending.clear();
+        }
+        if self.output.stdout_error.is_some() { Err(fmt::Error) } else { Ok(()) }
     }
 }
 

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io::Write;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use partita_explore::origin::{Origin, checksum};
@@ -18,6 +18,7 @@ use super::lock::Lock;
 use super::output::{CommandError, Output};
 use super::protection::{self, Valuable};
 use super::{backups, inputs, writing};
+use crate::property::write_buffered;
 
 const FLAG: &str = "--out";
 
@@ -197,19 +198,28 @@ pub(super) struct Staging<'a> {
 impl Staging<'_> {
     /// Stages a file of the folder's layout, unless the command has read the file of this name.
     pub(super) fn write(&mut self, name: &str, bytes: impl AsRef<[u8]>) -> Result<(), CommandError> {
+        self.write_with(name, |out| out.write_all(bytes.as_ref()))
+    }
+
+    /// As [`Self::write`], with the content that `write` produces piece by piece.
+    pub(super) fn write_with(
+        &mut self,
+        name: &str,
+        write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    ) -> Result<(), CommandError> {
         debug_assert!(self.folder.layout.has(name), "{name} is not in the layout, so it was not checked");
         let (staged, destination) = (self.path.join(name), self.folder.path.join(name));
         if inputs::is_input(&destination) {
             return Ok(());
         }
-        let write = || {
+        let stage = || {
             staged.parent().map_or(Ok(()), fs::create_dir_all)?;
-            let mut file = File::create(&staged)?;
-            file.write_all(bytes.as_ref())?;
+            let file = File::create(&staged)?;
+            write_buffered(&file, write)?;
             // A network file system may report a full disk only now, and the old file must still be there then.
             if self.folder.earlier.files.contains(name) { file.sync_data() } else { Ok(()) }
         };
-        write().map_err(|error| CommandError::io("write", &destination, &error))?;
+        stage().map_err(|error| CommandError::io("write", &destination, &error))?;
         self.names.insert(name.to_owned());
         Ok(())
     }

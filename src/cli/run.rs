@@ -14,7 +14,7 @@ use partita_explore::{Detail, Row, check_determinism};
 use partita_kernel::Time;
 use partita_report::{
     Audience, Runs, Side, TraceFile, TraceForm, details, document, history_edn, history_edn_of, history_lines,
-    history_lines_of, opening, outcome, page, results, trace_file,
+    history_lines_of, opening, outcome, results, write_page, write_trace_file,
 };
 use partita_scenario::{Needs, Registry, Run, SIMULATION_REVISION, Scenario, scripted};
 
@@ -288,7 +288,7 @@ impl<'a> RunFiles<'a> {
             Vec::from_iter(folder.iter().filter(|it| it.replace(is_interrupted, output, stage)).map(|it| &it.path));
         if let Some(path) = &arguments.report {
             let side = Side { name: &arguments.chosen.scenario, scenario, run };
-            written.extend(output.written(writing::write(path, page(&[side]).as_bytes())).map(|()| path));
+            written.extend(output.written(writing::write_with(path, |out| write_page(&[side], out))).map(|()| path));
         }
         for wish in &traces {
             written.extend(output.written(wish.write(arguments, run)).map(|()| &wish.path));
@@ -327,15 +327,12 @@ impl TraceWish {
 
     fn write(&self, arguments: &RunArguments, run: &Run) -> Result<(), CommandError> {
         let scenario = &arguments.chosen.scenario;
-        let write = |form: TraceForm| {
-            let file = TraceFile::of(scenario, run)?;
-            Some(form.write_between(&file, arguments.from.unwrap_or(Time::ZERO), arguments.until))
-        };
-        let bytes = match self.form {
-            None => trace_file(scenario, run).unwrap_or_default(),
-            Some(form) => write(form).unwrap_or_default().into_bytes(),
-        };
-        writing::write(&self.path, &bytes)
+        let from = arguments.from.unwrap_or(Time::ZERO);
+        writing::write_with(&self.path, |out| {
+            let Some(form) = self.form else { return write_trace_file(scenario, run, out) };
+            let Some(file) = TraceFile::of(scenario, run) else { return Ok(()) };
+            write!(out, "{}", form.text_between(&file, from, arguments.until))
+        })
     }
 }
 
@@ -361,8 +358,8 @@ fn stage_results(
     }
     let row = Row::new(0, 0, run, Detail::default());
     staging.write(RESULTS, results(Runs::new(name, &[], &[], &[&row]), CONFIDENCE))?;
-    if let Some(bytes) = trace_file(name, run) {
-        staging.write(TRACE, bytes)?;
+    if run.trace.is_keeping() {
+        staging.write_with(TRACE, |out| write_trace_file(name, run, out))?;
     }
     for (node, log) in &run.processes.logs {
         staging.write(&format!("{LOGS}/{node}.log"), log)?;

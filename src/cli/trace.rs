@@ -81,15 +81,18 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Comm
     if let Some(mistake) = selection.mistake(&file) {
         return Err(CommandError::usage(format!("error: {mistake}")));
     }
-    let text = match (arguments.why, arguments.form) {
-        (Some(event), _) => why(&file, event, arguments.depth).ok_or_else(|| {
+    match (arguments.why, arguments.form) {
+        (Some(event), _) => output.say(&why(&file, event, arguments.depth).ok_or_else(|| {
             let count = file.len();
             CommandError::usage(format!(
                 "error: --why {event}: the trace has {count} events, which are numbered from 0"
             ))
-        })?,
-        (None, None) => file.outlines(&selection.operations) + &selection.lines(&file),
-        (None, Some(TraceForm::Jsonl)) => selection.jsonl(&file),
+        })?),
+        (None, None) => {
+            output.say(&file.outlines(&selection.operations));
+            output.say_long(&selection.lines(&file));
+        }
+        (None, Some(TraceForm::Jsonl)) => output.say_long(&selection.jsonl(&file)),
         (None, Some(form)) => {
             let Selection { nodes, kinds, operations, text, from, until } = &selection;
             if text.is_some() || [nodes, kinds, operations].into_iter().any(|names| !names.is_empty()) {
@@ -97,17 +100,16 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Comm
                 let says = format!("error: --as {name}: only --from and --until apply; --as jsonl takes all filters");
                 return Err(CommandError::usage(says));
             }
-            form.write_between(&file, *from, *until)
+            output.say_long(&form.text_between(&file, *from, *until));
         }
-    };
-    output.say(&text);
+    }
     Ok(0)
 }
 
 /// Reads a saved trace.
-pub(super) fn read(path: &Path) -> Result<TraceFile, CommandError> {
+pub(super) fn read(path: &Path) -> Result<TraceFile<'static>, CommandError> {
     let bytes = inputs::read_file_or_stdin(path)?;
-    TraceFile::decode(&bytes).map_err(|error| {
+    TraceFile::decode(bytes).map_err(|error| {
         let hint = "traces are written by `partita run ... --trace binary=PATH`";
         CommandError::usage(format!("error: cannot read the trace {}: {error}; {hint}", path.display()))
     })

@@ -1,10 +1,10 @@
 //! Writing and removing single files.
 
-use std::fs;
-use std::io::{self, ErrorKind};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use crate::property::{self, write_whole};
+use crate::property::{self, write_buffered, write_whole_with};
 
 use super::output::CommandError;
 
@@ -41,8 +41,19 @@ pub(super) fn probe(path: &Path) -> Result<PathBuf, CommandError> {
 
 /// Writes a file, whole or not at all. A symbolic link stays, and its target is replaced.
 pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), CommandError> {
-    let written =
-        if is_stream(path) { fs::write(path, bytes) } else { target(path).and_then(|it| write_whole(&it, bytes)) };
+    write_with(path, |out| out.write_all(bytes))
+}
+
+/// As [`write()`], with the content that `write` produces piece by piece.
+pub(super) fn write_with(
+    path: &Path,
+    write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> Result<(), CommandError> {
+    let written = if is_stream(path) {
+        File::create(path).and_then(|file| write_buffered(&file, write))
+    } else {
+        target(path).and_then(|target| write_whole_with(&target, write))
+    };
     match written {
         // `--trace jsonl=/dev/stdout | head` is a closed pipe like any other.
         Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(CommandError::io("write", path, &error)),

@@ -1,8 +1,9 @@
 //! The trace of a run: always counted and hashed, kept on demand, with a canonical form in bytes.
 
 use super::digest::Digest;
+use super::interner::Interner;
 use super::time::Time;
-use std::collections::BTreeMap;
+use std::io::{self, Write};
 
 mod form;
 
@@ -37,6 +38,13 @@ impl Fact {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LabelId(u32);
 
+impl LabelId {
+    /// Returns the place of the text in the table.
+    pub const fn number(self) -> u32 {
+        self.0
+    }
+}
+
 /// One line of a kept trace. Its sequence number is its place in the trace, from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Record {
@@ -46,6 +54,15 @@ pub struct Record {
     pub cause: Option<u64>,
     /// Its label, whose text the trace stores.
     pub label: LabelId,
+}
+
+impl Record {
+    /// Returns the sequence number of the first record whose fact differs between two traces, or that only one of them has.
+    /// Causes and labels are not compared.
+    pub fn first_difference(one: &[Self], other: &[Self]) -> Option<usize> {
+        let differing = one.iter().zip(other).position(|(one, other)| one.fact != other.fact);
+        differing.or_else(|| (one.len() != other.len()).then_some(one.len().min(other.len())))
+    }
 }
 
 /// The trace of a run.
@@ -110,7 +127,7 @@ impl Trace {
 
     /// The text of a record's label; empty for one of another trace.
     pub fn label(&self, id: LabelId) -> &str {
-        self.kept.as_ref().and_then(|kept| kept.labels.texts.get(id.0 as usize)).map_or("", |text| text)
+        self.kept.as_ref().and_then(|kept| kept.labels.texts().get(id.0 as usize)).unwrap_or_default()
     }
 
     /// The canonical form, with a header for readers; nothing if the records were not kept.
@@ -129,10 +146,29 @@ impl Trace {
     /// checksum  u64, of all bytes before it: see StableHasher
     /// ```
     pub fn encode(&self, header: &[u8]) -> Option<Vec<u8>> {
-        let kept = self.kept.as_ref()?;
-        let is_whole = kept.records.len() as u64 == self.digest.count();
-        let digest = if is_whole { self.digest.value() } else { form::digest_of(&kept.records) };
-        Some(form::encode(header, &kept.labels.texts, &kept.records, digest))
+        let mut bytes = Vec::new();
+        self.encode_into(&mut bytes, header.len() as u64, &|out| out.write_all(header)).ok()?;
+        self.is_keeping().then_some(bytes)
+    }
+
+    /// Writes the bytes of [`Self::encode`] piece by piece, with a header of `header_length` bytes from `write_header`.
+    ///
+    /// # Errors
+    /// If a write fails.
+    pub fn encode_into(
+        &self,
+        out: &mut dyn Write,
+        header_length: u64,
+        write_header: &dyn Fn(&mut dyn Write) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let Some(kept) = &self.kept else { return Ok(()) };
+        form::encode(out, (header_length, write_header), kept.labels.texts(), &kept.records, self.digest_of_records())
+    }
+
+    /// Returns the digest of the kept records. It is that of the run, unless they are an excerpt.
+    pub fn digest_of_records(&self) -> u64 {
+        let is_whole = self.records().len() as u64 == self.digest.count();
+        if is_whole { self.digest.value() } else { form::digest_of(self.records()) }
     }
 
     /// Replaces the kept records by those of another trace, such as an excerpt of this one. The digest stays.
@@ -145,56 +181,32 @@ impl Trace {
         self.digest.reset();
         if let Some(kept) = &mut self.kept {
             kept.records.clear();
-            kept.labels.reset();
+            kept.labels = KeptRecords::default().labels;
         }
     }
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 struct KeptRecords {
     records: Vec<Record>,
-    labels: Labels,
+    /// The label with the number 0 is the empty one.
+    labels: Interner,
 }
 
 impl KeptRecords {
     #[cold]
     fn keep(&mut self, fact: Fact, cause: Option<u64>, label: &str) {
-        let label = self.labels.intern(label);
+        // The C library may compare empty texts slowly, because they point to no memory.
+        let label = LabelId(if label.is_empty() { 0 } else { self.labels.intern(label) });
         self.records.push(Record { fact, cause, label });
     }
 }
 
-/// Each text once, numbered in order of first use; number 0 is the empty one.
-#[derive(Clone, Debug)]
-struct Labels {
-    texts: Vec<String>,
-    ids: BTreeMap<String, LabelId>,
-}
-
-impl Labels {
-    fn intern(&mut self, text: &str) -> LabelId {
-        if let Some(id) = self.ids.get(text) {
-            return *id;
-        }
-        // Each text takes far more than a byte, so memory ends before the numbers do.
-        let id = LabelId(self.texts.len() as u32);
-        self.texts.push(text.to_owned());
-        self.ids.insert(text.to_owned(), id);
-        id
-    }
-
-    fn reset(&mut self) {
-        self.texts.clear();
-        self.ids.clear();
-        self.intern("");
-    }
-}
-
-impl Default for Labels {
+impl Default for KeptRecords {
     fn default() -> Self {
-        let mut labels = Self { texts: Vec::new(), ids: BTreeMap::new() };
-        labels.reset();
-        labels
+        let mut labels = Interner::default();
+        labels.intern("");
+        Self { records: Vec::new(), labels }
     }
 }
 

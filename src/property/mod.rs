@@ -45,7 +45,7 @@ use partita_check::{Verdict, counted};
 use partita_explore::origin::{FoundBy, Origin};
 use partita_explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
 use partita_report::{
-    Caveats, HuntReport, TraceFile, TraceForm, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
+    Caveats, HuntReport, Selection, TraceFile, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
 };
 use partita_scenario::{Document, Provenance, Registry, Run, Scenario};
 
@@ -54,9 +54,9 @@ use environment::Environment;
 use regressions::{Regressions, inform, warn};
 use runs::{play, traced};
 
+pub(crate) use regressions::write_whole_with;
 #[cfg(feature = "cli")]
-pub(crate) use regressions::probe;
-pub(crate) use regressions::write_whole;
+pub(crate) use regressions::{probe, write_buffered};
 #[cfg(feature = "proptest")]
 pub use scenarios::{AnyScenario, any_scenario};
 
@@ -542,10 +542,13 @@ impl Tester<'_> {
             _ => line("look:", &format!("PARTITA_TRACE=trace.jsonl {again}")),
         }
         if let Some(file) = &self.environment.trace {
-            let trace = TraceFile::of(&scenario.title, &traced(scenario, seed)?);
-            let lines = trace.map(|trace| TraceForm::Jsonl.write(&trace)).unwrap_or_default();
+            let run = traced(scenario, seed)?;
+            let trace = TraceFile::of(&scenario.title, &run);
+            let every_event = Selection::default();
             let path = file.display();
-            match write_whole(file, lines.as_bytes()) {
+            match write_whole_with(file, |out| {
+                trace.iter().try_for_each(|it| write!(out, "{}", every_event.jsonl(it)))
+            }) {
                 Ok(()) => line("trace:", &path.to_string()),
                 Err(error) => line("no trace:", &format!("cannot write {path}: {error}")),
             }

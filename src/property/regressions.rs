@@ -1,6 +1,6 @@
 //! Kept failures: a folder of scenario files, each named after its test.
 
-use std::io::Write as _;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 use std::{fs, io};
@@ -145,9 +145,14 @@ pub(crate) fn probe(path: &Path) -> io::Result<()> {
 }
 
 /// Writes a file atomically.
-pub(crate) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut temporary = temporary(path)?;
-    temporary.as_file_mut().write_all(bytes)?;
+pub(super) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    write_whole_with(path, |out| out.write_all(bytes))
+}
+
+/// Writes a file atomically, with the content that `write` produces piece by piece.
+pub(crate) fn write_whole_with(path: &Path, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    let temporary = temporary(path)?;
+    write_buffered(temporary.as_file(), write)?;
     if let Ok(earlier) = path.metadata() {
         // Not every file system has permissions.
         let _ = temporary.as_file().set_permissions(earlier.permissions());
@@ -155,6 +160,16 @@ pub(crate) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
         temporary.as_file().sync_data()?;
     }
     temporary.persist(path).map(drop).map_err(|failure| failure.error)
+}
+
+/// Lets `write` write to a file through a buffer, and flushes that.
+pub(crate) fn write_buffered(
+    file: &fs::File,
+    write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<()> {
+    let mut buffered = io::BufWriter::with_capacity(1 << 16, file);
+    write(&mut buffered)?;
+    buffered.flush()
 }
 
 /// Prints a line at once, whether or not the test fails: the harness captures only what macros print.

@@ -31,7 +31,7 @@ fn play_once(scenario: &Scenario, seed: u64) -> Result<Run, String> {
 fn play_twice(scenario: &Scenario, seed: u64) -> Result<Run, String> {
     let (run, found) = recheck(scenario, seed, true).map_err(|error| cannot_run(scenario, &error))?;
     let Some((second, found)) = found else { return Ok(run) };
-    let trace = |run: &Run| TraceFile::of(&scenario.title, run);
+    let trace = |run| TraceFile::of(&scenario.title, run);
     let parts = trace(&run).zip(trace(&second)).and_then(|(one, other)| difference(&one, &other));
     Err(format!(
         "Two runs of seed {seed} of {:?} differ in {}.\n{}\n{}",

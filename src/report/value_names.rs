@@ -96,6 +96,12 @@ impl ValueNames {
 
     /// Returns printed data with a short name for each generated value.
     pub(super) fn print(self, data: &str) -> String {
+        // No number below that of the first surge has a name, and most labels of a trace have only such numbers.
+        if data.as_bytes().split(|byte| !byte.is_ascii_digit()).all(|digits| digits.len() <= SURGE.ilog10() as usize)
+        {
+            return data.to_owned();
+        }
+
         let is_border = |character: char| !character.is_alphanumeric() && character != '_';
         let mut named = String::with_capacity(data.len());
         for part in data.split_inclusive(is_border) {

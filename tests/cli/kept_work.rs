@@ -129,6 +129,20 @@ mod unix {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+    fn an_export_that_fails_halfway_leaves_the_earlier_file() {
+        let folder = folder_with_scenarios("kept-export");
+        for kind in ["binary", "jsonl", "chrome", "otlp", "shiviz"] {
+            folder.run(&format!("run small.json --trace {kind}=export"), 0);
+            let before = contents(&folder, ".");
+
+            let printed = shell(&folder, &format!("{FULL_DISK} run lost.json --no-why --trace {kind}=export"), 2);
+            assert!(printed.stderr.contains("error: cannot write export"), "{}", printed.stderr);
+            assert!(contents(&folder, ".") == before, "{kind}");
+        }
+    }
+
+    #[test]
     fn a_folder_in_use_is_refused_until_its_command_ends_in_any_way() {
         let folder = folder_with_scenarios("kept-lock");
         folder.run("sweep small.json --seeds 0..1 --out o", 0);

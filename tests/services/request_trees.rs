@@ -1,13 +1,13 @@
 //! The tree of a request, as OTLP, Chrome traces and `trace --operation` show it. Messages take 1 ms.
 
-use partita_report::{Selection, TraceFile, TraceForm};
+use partita_report::{Selection, TraceFile, TraceForm, trace_file};
 use serde_json::{Value as Json, json};
 
 use super::{script, traced};
 
-fn trace(services: &Json, client: &Json, faults: &Json) -> TraceFile {
+fn trace(services: &Json, client: &Json, faults: &Json) -> TraceFile<'static> {
     let run = traced(services, &json!({ "duration": "1s", "clients": client, "faults": faults }));
-    TraceFile::of("test", &run).expect("a trace")
+    TraceFile::decode(trace_file("test", &run).expect("it was kept")).expect("a trace")
 }
 
 fn reads(milliseconds: &[u64], guards: Json) -> Json {
@@ -15,7 +15,7 @@ fn reads(milliseconds: &[u64], guards: Json) -> Json {
 }
 
 /// All spans of the OTLP export, each with the name of its node.
-fn spans(file: &TraceFile) -> Vec<(String, Json)> {
+fn spans(file: &TraceFile<'_>) -> Vec<(String, Json)> {
     let document: Json = serde_json::from_str(&TraceForm::Otlp.write(file)).expect("JSON");
     let of_resource = |resource: &Json| {
         let node = resource["resource"]["attributes"][1]["value"]["stringValue"].as_str().expect("a name").to_owned();
@@ -26,7 +26,7 @@ fn spans(file: &TraceFile) -> Vec<(String, Json)> {
 }
 
 /// The trees as indented lines of kind, node, name, times in milliseconds and error, without the work of disks.
-fn outline(file: &TraceFile) -> String {
+fn outline(file: &TraceFile<'_>) -> String {
     fn add(spans: &[(String, Json)], parent: &Json, depth: usize, lines: &mut String) {
         let ms = |time: &Json| time.as_str().expect("a text").parse::<u64>().expect("a number") / 1_000_000;
         let is_child = |span: &Json| span["parentSpanId"] == parent["spanId"] && span["name"] != "disk";
@@ -48,10 +48,10 @@ fn outline(file: &TraceFile) -> String {
     lines
 }
 
-fn events_of(file: &TraceFile, operation: &str) -> String {
+fn events_of(file: &TraceFile<'_>, operation: &str) -> String {
     let selection = Selection { operations: vec![operation.to_owned()], ..Selection::default() };
     assert_eq!(selection.mistake(file), None);
-    selection.lines(file)
+    selection.lines(file).to_string()
 }
 
 #[test]

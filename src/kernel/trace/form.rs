@@ -3,14 +3,19 @@
 use super::{Fact, LabelId, Record};
 use crate::digest::Digest;
 use crate::hash::StableHasher;
+use crate::interner::TextList;
 use crate::time::Time;
 use std::fmt;
 use std::hash::Hasher;
+use std::io::{self, Write};
 
 const MAGIC: [u8; 8] = *b"partita\x1a";
 const VERSION: u32 = 1;
 const NO_CAUSE: u64 = u64::MAX;
 const RECORD_BYTES: usize = 45;
+
+/// The number of bytes from which an encoder passes them on.
+const CHUNK_BYTES: usize = 1 << 16;
 
 /// A trace read back from its canonical form.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,7 +26,7 @@ pub struct DecodedTrace {
     pub records: Vec<Record>,
     /// The digest of the records.
     pub digest: u64,
-    labels: Vec<String>,
+    labels: TextList,
 }
 
 /// Why some bytes are not a trace.
@@ -69,7 +74,7 @@ impl DecodedTrace {
         }
         let header = reader.text()?.to_vec();
         let labels = reader.labels()?;
-        let records = reader.records(labels.len())?;
+        let records = reader.records(labels.iter().len())?;
         let digest = reader.u64()?;
         let hashed = bytes.len() - reader.0.len();
         let checksum = reader.u64()?;
@@ -87,29 +92,35 @@ impl DecodedTrace {
 
     /// The text of a record's label; empty for one of another trace.
     pub fn label(&self, id: LabelId) -> &str {
-        self.labels.get(id.0 as usize).map_or("", |text| text)
-    }
-
-    /// Returns the sequence number of the first record whose fact differs between the two traces, or that only one of them has.
-    /// Causes and labels are not compared.
-    pub fn first_difference(&self, other: &Self) -> Option<usize> {
-        let both = self.records.len().min(other.records.len());
-        let differs = |&n: &usize| self.records[n].fact != other.records[n].fact;
-        (0..both).find(differs).or_else(|| (self.records.len() != other.records.len()).then_some(both))
+        self.labels.get(id.0 as usize).unwrap_or_default()
     }
 }
 
-pub(super) fn encode(header: &[u8], labels: &[String], records: &[Record], digest: u64) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(256 + header.len() + records.len() * RECORD_BYTES);
-    bytes.extend(MAGIC);
-    bytes.extend(VERSION.to_le_bytes());
-    write_text(&mut bytes, header);
-    bytes.extend((labels.len() as u64).to_le_bytes());
-    for label in labels {
-        write_text(&mut bytes, label.as_bytes());
+/// The length of a header, and the function that writes it.
+type Header<'a> = (u64, &'a dyn Fn(&mut dyn Write) -> io::Result<()>);
+
+pub(super) fn encode(
+    out: &mut dyn Write,
+    (header_length, write_header): Header<'_>,
+    labels: &TextList,
+    records: &[Record],
+    digest: u64,
+) -> io::Result<()> {
+    let mut encoder = Encoder { out, bytes: Vec::new(), checksum: StableHasher::new() };
+    encoder.bytes.extend(MAGIC);
+    encoder.bytes.extend(VERSION.to_le_bytes());
+    encoder.bytes.extend(header_length.to_le_bytes());
+    write_header(&mut encoder)?;
+
+    encoder.bytes.extend((labels.iter().len() as u64).to_le_bytes());
+    for label in labels.iter() {
+        encoder.bytes.extend((label.len() as u64).to_le_bytes());
+        encoder.write_all(label.as_bytes())?;
     }
-    bytes.extend((records.len() as u64).to_le_bytes());
+
+    encoder.bytes.extend((records.len() as u64).to_le_bytes());
     for Record { fact, cause, label } in records {
+        let bytes = &mut encoder.bytes;
         bytes.extend(fact.time.as_nanos().to_le_bytes());
         bytes.push(fact.tag);
         bytes.extend(fact.a.to_le_bytes());
@@ -117,16 +128,42 @@ pub(super) fn encode(header: &[u8], labels: &[String], records: &[Record], diges
         bytes.extend(fact.c.to_le_bytes());
         bytes.extend(fact.payload.to_le_bytes());
         bytes.extend(cause.unwrap_or(NO_CAUSE).to_le_bytes());
-        bytes.extend(label.0.to_le_bytes());
+        encoder.write_all(&label.0.to_le_bytes())?;
     }
-    bytes.extend(digest.to_le_bytes());
-    bytes.extend(checksum_of(&bytes).to_le_bytes());
-    bytes
+
+    encoder.bytes.extend(digest.to_le_bytes());
+    let Encoder { out, mut bytes, mut checksum } = encoder;
+    checksum.write(&bytes);
+    bytes.extend(checksum.finish().to_le_bytes());
+    out.write_all(&bytes)
 }
 
-fn write_text(bytes: &mut Vec<u8>, text: &[u8]) {
-    bytes.extend((text.len() as u64).to_le_bytes());
-    bytes.extend(text);
+/// A buffer that computes the checksum of the bytes that it passes on.
+struct Encoder<'a> {
+    out: &'a mut dyn Write,
+    bytes: Vec<u8>,
+    checksum: StableHasher,
+}
+
+impl Write for Encoder<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.bytes.extend_from_slice(bytes);
+        if self.bytes.len() >= CHUNK_BYTES {
+            self.flush()?;
+        }
+        Ok(bytes.len())
+    }
+
+    /// Passes on whole words only, which the hasher reads just as it would within one long slice.
+    fn flush(&mut self) -> io::Result<()> {
+        let (words, _) = self.bytes.as_chunks::<8>();
+        words.iter().for_each(|word| self.checksum.write_u64(u64::from_le_bytes(*word)));
+
+        let passed = words.as_flattened().len();
+        self.out.write_all(&self.bytes[..passed])?;
+        self.bytes.drain(..passed);
+        Ok(())
+    }
 }
 
 fn checksum_of(bytes: &[u8]) -> u64 {
@@ -170,20 +207,25 @@ impl<'a> Reader<'a> {
         self.take(usize::try_from(length).map_err(|_| TraceError::Truncated)?)
     }
 
-    fn labels(&mut self) -> Result<Vec<String>, TraceError> {
+    fn labels(&mut self) -> Result<TextList, TraceError> {
         let count = self.u64()?;
-        let mut labels = Vec::new();
+        let mut labels = TextList::default();
         for _ in 0..count {
             let text = str::from_utf8(self.text()?).map_err(|_| TraceError::Corrupted("a label is not UTF-8"))?;
-            labels.push(text.to_owned());
+            labels.push(text);
         }
         Ok(labels)
     }
 
     fn records(&mut self, labels: usize) -> Result<Vec<Record>, TraceError> {
         let count = self.u64()?;
-        // Through a `Result`, collecting allocates as it reads, so a wrong count costs no memory.
-        (0..count).map(|sequence| self.record(sequence, labels)).collect()
+
+        // The remaining bytes limit the allocation, so a wrong count costs no memory.
+        let mut records = Vec::with_capacity(count.min((self.0.len() / RECORD_BYTES) as u64) as usize);
+        for sequence in 0..count {
+            records.push(self.record(sequence, labels)?);
+        }
+        Ok(records)
     }
 
     fn record(&mut self, sequence: u64, labels: usize) -> Result<Record, TraceError> {

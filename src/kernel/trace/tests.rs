@@ -73,6 +73,18 @@ fn what_was_written_is_read() {
     assert_eq!(decoded.label(LabelId(9)), "");
 }
 
+/// The decoder computes the checksum of all bytes at once, and the encoder chunk by chunk.
+#[test]
+fn a_trace_of_many_chunks_is_read() {
+    let mut trace = Trace::keeping();
+    for number in 0..10_000 {
+        trace.enter(fact(number, 1, 2, 3, 4, 5), number.checked_sub(1), &format!("label {number}"));
+    }
+    let decoded = decode(&trace.encode(&vec![7; 100_001]).unwrap()).unwrap();
+    assert_eq!(decoded.records, trace.records());
+    assert_eq!(decoded.label(decoded.records[9_999].label), "label 9999");
+}
+
 #[test]
 fn only_an_earlier_record_is_a_cause() {
     let mut trace = Trace::keeping();
@@ -142,8 +154,8 @@ fn the_first_different_fact_is_found() {
                 }
                 decode(&trace.encode(b"").unwrap()).unwrap()
             });
-        assert_eq!(ours.first_difference(&theirs), expected);
-        assert_eq!(theirs.first_difference(&ours), expected);
+        assert_eq!(Record::first_difference(&ours.records, &theirs.records), expected);
+        assert_eq!(Record::first_difference(&theirs.records, &ours.records), expected);
     };
     check([&[], &[]], None);
     check([&[1, 2, 3], &[1, 2, 3]], None);

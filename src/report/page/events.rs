@@ -3,16 +3,18 @@
 //! Messages, lanes, roles and chains of causes are found from them in the browser. A message is the record of its end, whose
 //! cause is the record of its sending.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use serde_json::{Value, json};
 
 use partita_host::{CallId, Tag};
-use partita_kernel::{Fact, Gather, Record, Trace};
+use partita_kernel::{Fact, Gather, Record, Table, Trace};
 use partita_load::Recording;
 
-use super::super::json::{integer, with};
+use super::super::json::integer;
 use super::super::trace::clock_change;
+use super::lazy_json::LazyJson;
 use super::texts::TextPool;
 
 /// With more events than this, some are left out.
@@ -34,46 +36,75 @@ const NO_NODE: i64 = -1;
 ///
 /// `total` and `messages_total` count the events of the run and the messages of its trace. `dropped_calls` maps each dropped
 /// request or answer to its call.
-pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>, texts: &mut TextPool) -> Value {
+pub(super) fn events<'a>(
+    trace: &'a Trace,
+    faults: Vec<u64>,
+    evidence: &BTreeSet<CallId>,
+    texts: &mut TextPool,
+) -> LazyJson<'a> {
     let records = trace.records();
-    let kept = shown(trace, evidence, MOST_EVENTS);
-    let place =
-        |number: usize| if kept.len() == records.len() { Some(number) } else { kept.binary_search(&number).ok() };
-    let mut columns: [Vec<Value>; 7] = std::array::from_fn(|_| Vec::with_capacity(kept.len()));
-    let (mut dropped_calls, mut last) = (Vec::new(), 0);
+    let kept = Rc::new(shown(trace, evidence, MOST_EVENTS));
+    let (mut labels, mut dropped_calls) = (Vec::with_capacity(kept.len()), Vec::new());
     // Most labels recur, and a lookup by number is faster than one by text.
-    let mut known = BTreeMap::new();
+    let mut known = Table::<u32, u32>::new();
     for (index, &number) in kept.iter().enumerate() {
-        let record = &records[number];
-        let Fact { time, tag, a, b, .. } = record.fact;
-        let is_about_nodes = Tag::from_number(tag).is_some_and(Tag::is_about_nodes);
-        let (node, peer) = if is_about_nodes { (i64::from(a), i64::from(b)) } else { (NO_NODE, NO_NODE) };
-        let back = cause(records, number, place).map_or(0, |cause| index - cause);
-        let label = match tag == Tag::Clock as u8 {
-            true => texts.id(clock_change(&record.fact).1),
-            false => *known.entry(record.label).or_insert_with(|| texts.id(trace.label(record.label))),
-        };
-        let (time, number) = (time.as_nanos(), meaning(&record.fact, faults));
-        let row = [integer(time - last), json!(tag), json!(node), json!(peer), json!(back), json!(label), number];
-        columns.iter_mut().zip(row).for_each(|(column, value)| column.push(value));
-        last = time;
-        if let Some(call) = CallId::of_dropped(trace.label(record.label)).filter(|_| tag == Tag::Drop as u8) {
-            dropped_calls.push([json!(index), integer(call.number())]);
+        let Record { fact, label, .. } = &records[number];
+        if fact.tag == Tag::Clock as u8 {
+            labels.push(texts.id(clock_change(fact).1));
+        } else if let Some(&id) = known.get(label.number()) {
+            labels.push(id);
+        } else {
+            let id = texts.id(trace.label(*label));
+            known.insert(label.number(), id);
+            labels.push(id);
+        }
+
+        if fact.tag == Tag::Drop as u8 {
+            dropped_calls.extend(CallId::of_dropped(trace.label(*label)).map(|call| (index, integer(call.number()))));
         }
     }
-    let [t, tag, node, peer, cause, label, number] = columns;
+
     let messages = records.iter().filter(|record| is_message(record)).count();
-    let totals = json!({ "total": if trace.is_keeping() { trace.digest().count() } else { 0 }, "messages_total": messages, "dropped_calls": dropped_calls });
+    let total = if trace.is_keeping() { trace.digest().count() } else { 0 };
+    let totals = json!({ "total": total, "messages_total": messages, "dropped_calls": dropped_calls });
+    let time = |number: usize| records[number].fact.time.as_nanos();
+    let fact = |kept: &[usize], index: usize| &records[kept[index]].fact;
     let columns = [
-        ("t", t),
-        ("tag", tag),
-        ("node", node),
-        ("peer", peer),
-        ("cause", cause),
-        ("label", label),
-        ("number", number),
+        (
+            "t",
+            column(&kept, move |kept, index| {
+                integer(time(kept[index]) - kept[..index].last().map_or(0, |&it| time(it)))
+            }),
+        ),
+        ("tag", column(&kept, move |kept, index| fact(kept, index).tag)),
+        ("node", column(&kept, move |kept, index| nodes(fact(kept, index)).0)),
+        ("peer", column(&kept, move |kept, index| nodes(fact(kept, index)).1)),
+        ("cause", column(&kept, |kept, index| distance_of_cause(records, kept, index))),
+        ("label", LazyJson::of_items(labels)),
+        ("number", column(&kept, move |kept, index| meaning(fact(kept, index), &faults))),
     ];
-    with(totals, columns.map(|(name, column)| (name, Value::Array(column))))
+    LazyJson::with(totals, columns)
+}
+
+/// Returns a column whose cells follow from the numbers of the shown events and a place among them.
+fn column<'a, T: Into<Value>>(kept: &Rc<Vec<usize>>, cell: impl Fn(&[usize], usize) -> T + 'a) -> LazyJson<'a> {
+    let kept = Rc::clone(kept);
+    LazyJson::column(kept.len(), move |index| cell(&kept, index))
+}
+
+fn nodes(fact: &Fact) -> (i64, i64) {
+    let is_about_nodes = Tag::from_number(fact.tag).is_some_and(Tag::is_about_nodes);
+    if is_about_nodes { (fact.a.into(), fact.b.into()) } else { (NO_NODE, NO_NODE) }
+}
+
+/// Returns how many shown events back the nearest shown cause of one stands, or 0 if it has none.
+fn distance_of_cause(records: &[Record], kept: &[usize], index: usize) -> usize {
+    // The cause cannot stand further back among the shown events than it does in the trace.
+    let place = |number: usize| {
+        let first = index.saturating_sub(kept[index] - number);
+        kept[first..index].binary_search(&number).ok().map(|place| first + place)
+    };
+    cause(records, kept[index], place).map_or(0, |cause| index - cause)
 }
 
 /// Returns the calls that these operations made.
@@ -89,20 +120,20 @@ fn shown(trace: &Trace, evidence: &BTreeSet<CallId>, most: usize) -> Vec<usize> 
         return (0..records.len()).collect();
     }
     let step = records.len().div_ceil(most / 2);
-    let mut kept = BTreeSet::new();
+    let before = |&number: &usize| records[number].cause.and_then(|cause| usize::try_from(cause).ok());
+    let mut is_kept = vec![false; records.len()];
     for (number, record) in records.iter().enumerate() {
-        let is_evidence = call(trace, record).is_some_and(|call| evidence.contains(&call));
         if number % step == 0 || is_structure(record) {
-            kept.insert(number);
-            kept.extend(record.cause.and_then(|cause| usize::try_from(cause).ok()));
-        } else if is_evidence {
-            let before = |&number: &usize| records[number].cause.and_then(|cause| usize::try_from(cause).ok());
-            let chain = std::iter::successors(Some(number), before);
-            let fresh: Vec<_> = chain.take_while(|number| !kept.contains(number)).collect();
-            kept.extend(fresh);
+            std::iter::successors(Some(number), before).take(2).for_each(|number| is_kept[number] = true);
+        } else if call(trace, record).is_some_and(|call| evidence.contains(&call)) {
+            for number in std::iter::successors(Some(number), before) {
+                if std::mem::replace(&mut is_kept[number], true) {
+                    break;
+                }
+            }
         }
     }
-    kept.into_iter().collect()
+    (0..records.len()).filter(|&number| is_kept[number]).collect()
 }
 
 /// The place of the nearest shown event that led to this one.
@@ -163,13 +194,13 @@ mod tests {
         trace.enter(fact(7, Tag::Cut, 0, 0, 77), None, "");
         trace.enter(fact(9, Tag::Request, 0, 1, 4), Some(0), "read\tread k1");
         let mut texts = TextPool::default();
-        let columns = events(&trace, &[70, 77], &BTreeSet::new(), &mut texts);
+        let columns = events(&trace, vec![70, 77], &BTreeSet::new(), &mut texts);
         let expected = json!({
             "total": 4, "messages_total": 2,
             "t": [5, 2, 0, 2], "tag": [21, 2, 13, 3], "node": [-1, 0, -1, 0], "peer": [-1, 1, -1, 1],
             "cause": [0, 1, 0, 3], "label": [0, 1, 0, 2], "number": [8, 1, 1, 4], "dropped_calls": [[1, 6]],
         });
-        assert_eq!(columns, expected);
+        assert_eq!(json!(columns), expected);
     }
 
     #[test]

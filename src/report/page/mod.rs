@@ -14,6 +14,7 @@ mod drawings;
 mod events;
 mod figures;
 pub(super) mod harm;
+mod lazy_json;
 mod levels;
 mod model;
 mod moments;
@@ -27,10 +28,13 @@ mod turns;
 mod values;
 pub(super) mod wrong;
 
-pub use model::document as page_document;
 pub use recorded::RecordedPage;
 
+use std::io::{self, BufWriter, Write};
+
+use serde::Serialize;
 use serde_json::Value;
+use serde_json::ser::{Formatter, Serializer};
 
 use super::side_by_side::Side;
 
@@ -128,9 +132,22 @@ const FRAME: &str = include_str!("web/page.html");
 
 /// Returns the page of one run, or of two side by side. The diagrams show the traces, so the runs must have kept theirs.
 pub fn page(sides: &[Side<'_>]) -> String {
+    text_of(|out| write_page(sides, out))
+}
+
+/// Returns the data of a [`page`].
+pub fn page_document(sides: &[Side<'_>]) -> Value {
+    serde_json::json!(model::document(sides))
+}
+
+/// Writes a [`page`] piece by piece.
+///
+/// # Errors
+/// If a write fails.
+pub fn write_page(sides: &[Side<'_>], out: &mut dyn Write) -> io::Result<()> {
     let titles: Vec<_> = sides.iter().map(|side| side.scenario.title.as_str()).collect();
     let body = "<noscript>This page draws a run with JavaScript. Nothing is fetched from a network.</noscript>";
-    framed(&titles.join(" / "), body, &model::document(sides), MODULES, STYLE)
+    write_framed(out, (&titles.join(" / "), body), &model::document(sides), (MODULES, STYLE))
 }
 
 /// Returns a page of finished HTML in the look of a run's page. Its script draws the `anomalies`, which may be null.
@@ -160,23 +177,43 @@ pub(super) fn review_frame(title: &str, content: &str, exhibits: &Value) -> Stri
 }
 
 fn framed(title: &str, body: &str, document: &Value, modules: &[&str], style: &str) -> String {
+    text_of(|out| write_framed(out, (title, body), document, (modules, style)))
+}
+
+fn text_of(write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> String {
+    let mut bytes = Vec::new();
+    write(&mut bytes).expect("writing to memory cannot fail");
+    String::from_utf8(bytes).expect("a page is UTF-8")
+}
+
+fn write_framed(
+    out: &mut dyn Write,
+    (title, body): (&str, &str),
+    document: &impl Serialize,
+    (modules, style): (&[&str], &str),
+) -> io::Result<()> {
+    let (title, script) = (in_html(title), script(modules));
     let parts = [
-        ("{{title}}", in_html(title)),
-        ("{{style}}", style.to_owned()),
-        ("{{body}}", body.to_owned()),
-        ("{{document}}", in_script(&document.to_string())),
-        ("{{script}}", script(modules)),
+        ("{{title}}", Some(&*title)),
+        ("{{style}}", Some(style)),
+        ("{{body}}", Some(body)),
+        ("{{document}}", None),
+        ("{{script}}", Some(&script)),
     ];
 
     // One pass over the frame, so that no text within a part is taken for a placeholder.
-    let (mut page, mut rest) = (String::new(), FRAME);
-    for (place, part) in parts {
+    let (mut out, mut rest) = (BufWriter::new(out), FRAME);
+    for (place, text) in parts {
         let (before, after) = rest.split_once(place).unwrap_or((rest, ""));
-        page.push_str(before);
-        page.push_str(&part);
+        out.write_all(before.as_bytes())?;
+        match text {
+            Some(text) => out.write_all(text.as_bytes())?,
+            None => document.serialize(&mut Serializer::with_formatter(&mut out, InScript))?,
+        }
         rest = after;
     }
-    page + rest
+    out.write_all(rest.as_bytes())?;
+    out.flush()
 }
 
 /// Joins the shared modules and some others into one script.
@@ -185,15 +222,17 @@ fn script(modules: &[&str]) -> String {
 }
 
 /// Escapes the characters of JSON that could end a script element or break a line. They occur only within its strings.
-fn in_script(json: &str) -> String {
-    let mut safe = String::with_capacity(json.len());
-    for c in json.chars() {
-        match c {
-            '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => safe.push_str(&format!("\\u{:04x}", u32::from(c))),
-            c => safe.push(c),
+struct InScript;
+
+impl Formatter for InScript {
+    fn write_string_fragment<W: Write + ?Sized>(&mut self, out: &mut W, mut text: &str) -> io::Result<()> {
+        let is_unsafe = |&(_, c): &(usize, char)| matches!(c, '<' | '>' | '&' | '\u{2028}' | '\u{2029}');
+        while let Some((place, c)) = text.char_indices().find(is_unsafe) {
+            write!(out, "{}\\u{:04x}", &text[..place], u32::from(c))?;
+            text = &text[place + c.len_utf8()..];
         }
+        out.write_all(text.as_bytes())
     }
-    safe
 }
 
 pub(super) fn in_html(text: &str) -> String {

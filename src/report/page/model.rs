@@ -4,6 +4,7 @@
 //! texts once, in a [`TextPool`]. The layers below `report` have computed every figure.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use serde_json::{Map, Value, json};
 
@@ -14,7 +15,7 @@ use partita_load::{Operation, Outcome};
 use partita_scenario::{Home, Run, Scenario};
 
 use super::super::fallback::lead_and_rest;
-use super::super::json::{digest, integer, ratio, with};
+use super::super::json::{digest, integer, ratio};
 use super::super::prose::answered;
 use super::super::side_by_side::Side;
 use super::super::trace::{Leg, TraceFile, traced_operations};
@@ -23,6 +24,7 @@ use super::checks::{check, evidence, verdict};
 use super::differences::differences;
 use super::events::{calls_of, events};
 use super::figures::{asked_figures, figures};
+use super::lazy_json::LazyJson;
 use super::levels::ReplicaLevels;
 use super::moments::moments;
 use super::operation_words::written;
@@ -39,17 +41,18 @@ const VERSION: u32 = 2;
 const MOST_OPERATIONS: usize = 60_000;
 
 /// The document of a page: `{ "version", "tags": [name by number - 1], "differences": [...], "runs": [...] }`.
-pub fn document(sides: &[Side<'_>]) -> Value {
+pub(super) fn document<'a>(sides: &[Side<'a>]) -> LazyJson<'a> {
     let object = shown_object(sides);
     let runs = sides.iter().map(|side| run(side, object)).collect();
     let differences = match sides {
         [first, second] => differences(&first.scenario.resolved, &second.scenario.resolved),
         _ => Vec::new(),
     };
-    with(json!({ "version": VERSION, "tags": Tag::ALL.map(Tag::name), "differences": differences }), [("runs", runs)])
+    let head = json!({ "version": VERSION, "tags": Tag::ALL.map(Tag::name), "differences": differences });
+    LazyJson::with(head, [("runs", LazyJson::Array(runs))])
 }
 
-fn run(side: &Side<'_>, object: Option<Key>) -> Value {
+fn run<'a>(side: &Side<'a>, object: Option<Key>) -> LazyJson<'a> {
     let Side { name, scenario, run } = *side;
 
     // The seed may have drawn another length and other clients.
@@ -60,7 +63,7 @@ fn run(side: &Side<'_>, object: Option<Key>) -> Value {
     let evidence: BTreeSet<usize> = run.checks.iter().flat_map(evidence).gather();
     let shown = shown(run, &evidence);
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();
-    let events = events(&run.trace, &hosts, &calls_of(&run.recording, &evidence), &mut texts);
+    let events = events(&run.trace, hosts, &calls_of(&run.recording, &evidence), &mut texts);
     let mut levels = ReplicaLevels::new(scenario, run);
     let moments = moments(scenario, run, &shown, &mut levels);
     let (stale, lost) = (wrong::stale(run), wrong::lost(run, &levels.discarded));
@@ -108,13 +111,13 @@ fn run(side: &Side<'_>, object: Option<Key>) -> Value {
         let [from, to] = [window.from, window.until.unwrap_or(run.simulated)].map(|at| integer(at.as_nanos()));
         small["excerpt"] = json!({ "from": from, "to": to });
     }
-    with(
+    LazyJson::with(
         small,
         [
             ("operations", operations),
-            ("values", values),
-            ("story_lines", story_with_messages(run)),
-            ("requests", requests.into()),
+            ("values", LazyJson::Value(values)),
+            ("story_lines", LazyJson::Value(story_with_messages(run))),
+            ("requests", LazyJson::Value(requests.into())),
             ("events", events),
             ("texts", texts.json()),
         ],
@@ -145,41 +148,58 @@ fn shown(run: &Run, evidence: &BTreeSet<usize>) -> Vec<usize> {
 /// - `by_design` lists the operations that could not have been served, `degraded` those with a fallback's answer, `stale` the stale reads,
 ///   and `lost` the lost writes if all of them are known.
 /// - `total` and `lost_total` count the operations and the lost writes of the whole run.
-fn operations(run: &Run, shown: &[usize], [stale, lost]: [&BTreeSet<usize>; 2], texts: &mut TextPool) -> Value {
+fn operations<'a>(
+    run: &'a Run,
+    shown: &[usize],
+    [stale, lost]: [&BTreeSet<usize>; 2],
+    texts: &mut TextPool,
+) -> LazyJson<'a> {
     let history = run.history();
     let all = || shown.iter().map(|&index| &history.operations[index]);
-    let column = |of: &dyn Fn(&Operation) -> Value| all().map(of).collect::<Value>();
+    let indices = Rc::<[usize]>::from(shown);
+    let column = |of: fn(&Operation) -> Value| {
+        let indices = Rc::clone(&indices);
+        LazyJson::column(shown.len(), move |place| of(&history.operations[indices[place]]))
+    };
     // Operations are sorted by invocation, so these differences are never negative.
     let mut before = Time::ZERO;
-    let mut since_last = |now: Time| integer(now.since(std::mem::replace(&mut before, now)).as_nanos());
-    let calls = |&index: &usize| -> Vec<Value> {
-        run.recording.calls.get(index).into_iter().flatten().map(|call| integer(call.number())).collect()
+    let gaps: Vec<_> = all().map(|it| it.invoked.since(std::mem::replace(&mut before, it.invoked))).collect();
+    let calls = {
+        let indices = Rc::clone(&indices);
+        move |place: usize| -> Value {
+            run.recording.calls.get(indices[place]).into_iter().flatten().map(|call| integer(call.number())).collect()
+        }
     };
+
     let lost_total = wrong::total(run, "lost_writes");
     let numbers =
         json!({ "total": history.operations.len(), "final_reads": run.final_reads, "lost_total": lost_total });
     let by_design = |place: &usize| run.unavailable_by_design.get(shown[*place]) == Some(&true);
+    let is_degraded = |place: &usize| history.operations[shown[*place]].is_degraded();
     let places = |some: &BTreeSet<usize>| some.iter().filter_map(|index| shown.binary_search(index).ok()).collect();
     let columns = [
-        ("client", column(&|o| json!(o.client))),
-        ("number", column(&|o| integer(o.number))),
-        ("session", column(&|o| integer(o.session))),
-        ("kind", all().map(|o| texts.id(o.request.kind())).collect()),
-        ("request", all().map(|o| texts.id(&o.request.to_string())).collect()),
-        ("answer", all().map(|o| texts.id(&answer(o))).collect()),
-        ("wrote", all().map(|o| written(&o.request).map(|value| texts.id(&value.to_string()))).collect()),
-        ("key", column(&|o| o.request.key().map_or(Value::Null, |key| integer(key.0)))),
-        ("outcome", column(&|o| json!(outcome(o)))),
-        ("invoked", all().map(|o| since_last(o.invoked)).collect()),
-        ("waited", column(&|o| integer(o.invoked.since(o.intended).as_nanos()))),
-        ("took", column(&|o| integer(o.completed.since(o.invoked).as_nanos()))),
-        ("calls", shown.iter().map(calls).collect()),
-        ("by_design", (0..shown.len()).filter(by_design).collect()),
-        ("degraded", (0..shown.len()).filter(|&place| history.operations[shown[place]].is_degraded()).collect()),
-        ("stale", places(stale)),
-        ("lost", places(lost)),
+        ("client", column(|o| json!(o.client))),
+        ("number", column(|o| integer(o.number))),
+        ("session", column(|o| integer(o.session))),
+        ("kind", LazyJson::of_items(all().map(|o| texts.id(o.request.kind())).collect())),
+        ("request", LazyJson::of_items(all().map(|o| texts.id(&o.request.to_string())).collect())),
+        ("answer", LazyJson::of_items(all().map(|o| texts.id(&answer(o))).collect())),
+        (
+            "wrote",
+            LazyJson::of_items(all().map(|o| written(&o.request).map(|it| texts.id(&it.to_string()))).collect()),
+        ),
+        ("key", column(|o| o.request.key().map_or(Value::Null, |key| integer(key.0)))),
+        ("outcome", column(|o| json!(outcome(o)))),
+        ("invoked", LazyJson::column(shown.len(), move |place| integer(gaps[place].as_nanos()))),
+        ("waited", column(|o| integer(o.invoked.since(o.intended).as_nanos()))),
+        ("took", column(|o| integer(o.completed.since(o.invoked).as_nanos()))),
+        ("calls", LazyJson::column(shown.len(), calls)),
+        ("by_design", LazyJson::of_items((0..shown.len()).filter(by_design).collect())),
+        ("degraded", LazyJson::of_items((0..shown.len()).filter(is_degraded).collect())),
+        ("stale", LazyJson::of_items(places(stale))),
+        ("lost", LazyJson::of_items(places(lost))),
     ];
-    with(numbers, columns)
+    LazyJson::with(numbers, columns)
 }
 
 const fn outcome(operation: &Operation) -> u8 {
@@ -269,21 +289,23 @@ fn requests(name: &str, run: &Run, shown: &[usize], sampled: &[usize], texts: &m
     unanswered.truncate(MOST_REQUESTS);
     let all = slow.into_iter().map(|place| (place, "slow"));
     let all = all.chain(unanswered.into_iter().map(|place| (place, "unanswered")));
-    let all: Vec<_> = all.chain(sampled.iter().copied().filter(is_traced).map(|place| (place, "sampled"))).collect();
-    let wanted: Vec<_> = all.iter().filter_map(|&(place, _)| place_in_trace(place)).collect();
-    let mut request = |((place, why), legs): ((usize, &str), Vec<Leg<'_>>)| {
+    let all = all.chain(sampled.iter().map(|&place| (place, "sampled")));
+    let wanted = all.filter_map(|(place, why)| Some((place_in_trace(place)?, (place, why)))).collect();
+
+    let (mut requests, mut sampled_legs) = (Vec::new(), 0);
+    trace.visit_legs(wanted, |(place, why), legs| {
+        sampled_legs += if why == "sampled" { legs.len() } else { 0 };
+        if sampled_legs > MOST_LEGS && sampled.first() != Some(&place) {
+            return;
+        }
+
         let legs: Vec<_> = legs.iter().map(|leg| self::leg(leg, texts)).collect();
         let operation = &operations[shown[place]];
         let endpoint = run.recording.endpoint(operation.client, operation.number);
         let endpoint = endpoint.and_then(|id| run.endpoints.names.get(&id));
-        json!({ "operation": place, "why": why, "endpoint": endpoint, "legs": legs })
-    };
-    let mut count = 0;
-    let fits = |((place, why), legs): &((usize, &str), Vec<Leg<'_>>)| {
-        count += if *why == "sampled" { legs.len() } else { 0 };
-        count <= MOST_LEGS || sampled.first() == Some(place)
-    };
-    all.into_iter().zip(trace.legs_of(&wanted)).filter(fits).map(&mut request).collect()
+        requests.push(json!({ "operation": place, "why": why, "endpoint": endpoint, "legs": legs }));
+    });
+    requests
 }
 
 fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {

@@ -105,7 +105,7 @@ fn modules_share_no_name() {
 fn document_of(text: &[u8]) -> (Value, partita_scenario::Run) {
     let scenario = Scenario::parse("test", text, &Registry::standard()).expect("a scenario");
     let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: true }).expect("a run");
-    (model::document(&[Side { name: "test", scenario: &scenario, run: &run }])["runs"][0].take(), run)
+    (page_document(&[Side { name: "test", scenario: &scenario, run: &run }])["runs"][0].take(), run)
 }
 
 /// Two stores have the same keys, and only one of them is written to.
@@ -175,7 +175,7 @@ fn only_check(scenario: &Value, edit: impl FnOnce(&mut partita_scenario::Run)) -
         .unwrap_or_else(|problems| panic!("{problems}"));
     let mut run = scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run");
     edit(&mut run);
-    model::document(&[Side { name: "test", scenario: &scenario, run: &run }])["runs"][0]["checks"][0].take()
+    page_document(&[Side { name: "test", scenario: &scenario, run: &run }])["runs"][0]["checks"][0].take()
 }
 
 /// Every request takes 2 ms on the network and 300 ms in the service.

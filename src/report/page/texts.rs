@@ -1,11 +1,11 @@
 //! A compact table of texts: most texts of a trace differ only in their numbers.
 
-use std::collections::BTreeMap;
+use serde_json::json;
 
-use serde_json::{Value, json};
+use partita_kernel::{Interner, TextList};
 
 use super::super::value_names::ValueNames;
-use partita_kernel::Arrange;
+use super::lazy_json::LazyJson;
 
 /// A text longer than this many characters is cut, and says so.
 const LONGEST: usize = 4_000;
@@ -19,11 +19,16 @@ const LIST_SHOWN: usize = 16;
 #[derive(Default)]
 pub(super) struct TextPool {
     names: ValueNames,
-    ids: BTreeMap<String, usize>,
-    forms: BTreeMap<Vec<String>, usize>,
+    ids: Interner,
+    /// The pieces of each form, with [`DIGITS`] between two.
+    forms: Interner,
     /// By text: the number of its form, and its runs of digits with a space between two.
-    texts: Vec<(usize, String)>,
+    form_numbers: Vec<u32>,
+    digits: TextList,
 }
+
+/// Stands for a run of digits in a form. No piece can contain it.
+const DIGITS: char = '0';
 
 impl TextPool {
     pub(super) fn new(names: ValueNames) -> Self {
@@ -31,28 +36,23 @@ impl TextPool {
     }
 
     /// The number of a text, from 0 in order of first use.
-    pub(super) fn id(&mut self, text: &str) -> usize {
-        if let Some(&id) = self.ids.get(text) {
-            return id;
+    pub(super) fn id(&mut self, text: &str) -> u32 {
+        let id = self.ids.intern(text);
+        if id as usize == self.form_numbers.len() {
+            let (form, digits) = split(&shortened(text, self.names));
+            self.form_numbers.push(self.forms.intern(&form));
+            self.digits.push(&digits);
         }
-        let short = shortened(text, self.names);
-        let (pieces, digits) = split(&short);
-        let unused = self.forms.len();
-        let form = *self.forms.entry(pieces).or_insert(unused);
-        let id = self.texts.len();
-        self.texts.push((form, digits.join(" ")));
-        self.ids.insert(text.to_owned(), id);
         id
     }
 
     /// `{ "forms": [[piece, ...], ...], "form": [number of the form, ...], "digits": ["12 7", ...] }`: a text is the
     /// pieces of its form with its digits between them.
-    pub(super) fn json(self) -> Value {
-        let mut forms: Vec<_> = self.forms.into_iter().collect();
-        forms.arrange_by_key(|(_, number)| *number);
-        let forms: Vec<_> = forms.into_iter().map(|(pieces, _)| pieces).collect();
-        let (form, digits): (Vec<_>, Vec<_>) = self.texts.into_iter().unzip();
-        json!({ "forms": forms, "form": form, "digits": digits })
+    pub(super) fn json(self) -> LazyJson<'static> {
+        let Self { forms, form_numbers, digits, .. } = self;
+        let forms: Vec<Vec<_>> = forms.texts().iter().map(|form| form.split(DIGITS).collect()).collect();
+        let digits = LazyJson::column(form_numbers.len(), move |id| json!(digits.get(id)));
+        LazyJson::with(json!({ "forms": forms }), [("form", LazyJson::of_items(form_numbers)), ("digits", digits)])
     }
 }
 
@@ -84,23 +84,28 @@ fn without_long_lists(text: &str) -> String {
     short + rest
 }
 
-/// Splits a text into the pieces between its runs of digits, and those runs.
-fn split(text: &str) -> (Vec<String>, Vec<&str>) {
-    let (mut pieces, mut digits, mut rest) = (Vec::new(), Vec::new(), text);
-    while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
+/// Splits a text into its form, and its runs of digits with a space between two.
+fn split(text: &str) -> (String, String) {
+    let (mut form, mut digits, mut rest) =
+        (String::with_capacity(text.len()), String::with_capacity(text.len()), text);
+    while let Some(start) = rest.bytes().position(|byte| byte.is_ascii_digit()) {
         let (piece, from) = rest.split_at(start);
-        let (run, after) = from.split_at(from.find(|c: char| !c.is_ascii_digit()).unwrap_or(from.len()));
-        pieces.push(piece.to_owned());
-        digits.push(run);
+        let (run, after) = from.split_at(from.bytes().take_while(u8::is_ascii_digit).count());
+        form.push_str(piece);
+        form.push(DIGITS);
+        if !digits.is_empty() {
+            digits.push(' ');
+        }
+        digits.push_str(run);
         rest = after;
     }
-    pieces.push(rest.to_owned());
-    (pieces, digits)
+    (form + rest, digits)
 }
 
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use serde_json::Value;
 
     use super::*;
 
@@ -126,9 +131,9 @@ mod tests {
         fn texts_are_read_as_they_were_written(written in proptest::collection::vec("[ 0-9a#\\\\<]{0,9}", 0..20)) {
             let mut texts = TextPool::default();
             let ids: Vec<_> = written.iter().map(|text| texts.id(text)).collect();
-            let read = decoded(&texts.json());
+            let read = decoded(&json!(texts.json()));
             for (text, id) in written.iter().zip(ids) {
-                prop_assert_eq!(&read[id], text);
+                prop_assert_eq!(&read[id as usize], text);
             }
         }
     }
@@ -141,7 +146,7 @@ mod tests {
         let expected = json!({
             "forms": [["write k", " = ", ""], [""]], "form": [0, 0, 1], "digits": ["1 20", "3 4", ""],
         });
-        assert_eq!(texts.json(), expected);
+        assert_eq!(json!(texts.json()), expected);
     }
 
     #[test]
@@ -166,7 +171,7 @@ mod tests {
     fn a_very_long_text_is_cut() {
         let mut texts = TextPool::default();
         texts.id(&"ab".repeat(LONGEST));
-        let text = decoded(&texts.json()).remove(0);
+        let text = decoded(&json!(texts.json())).remove(0);
         assert!(text.len() < LONGEST + 30 && text.ends_with("... (8000 characters)"), "{text}");
     }
 }

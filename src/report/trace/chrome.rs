@@ -14,46 +14,45 @@
 //! Times are microseconds from the start of the run, with three digits.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::fmt;
 
 use serde_json::{Value, json};
 
 use partita_host::Tag;
-use partita_kernel::{Arrange, Gather, Time};
+use partita_kernel::{Gather, Time};
 
-use super::file::{TraceFile, TraceOperation, TracedFault};
+use super::file::{TraceFile, TracedFault};
 use super::legs::Leg;
-use super::reading::{Flight, Happening, Lane, TraceReading};
+use super::reading::{Happening, Lane, TraceReading};
 use super::stored_spans::LegKind;
 use super::window::Window;
 
 /// The maximum drawn length of an event, in nanoseconds. A slice with a length is easier to see and to attach an
 /// arrow to.
-const SHOWN_NS: u64 = 1_000;
+const SHOWN_NS: u16 = 1_000;
 
 /// The process of the network, and that of the faults; services and clients come after these.
 const NETWORK: u32 = 1;
 const FAULTS: u32 = 2;
 const FIRST: u32 = 3;
 
-/// The trace as one JSON object.
-pub(super) fn write(file: &TraceFile, window: Window) -> String {
+/// Writes the trace as one JSON object.
+pub(super) fn write(file: &TraceFile<'_>, window: Window, out: &mut fmt::Formatter<'_>) -> fmt::Result {
     let reading = TraceReading::new(file);
     let processes = Processes::of(file);
-    let (happenings, flights) = window.cut(reading.happenings());
     let mut about = json!({ "scenario": file.header.scenario, "seed": file.header.seed, "clock": "simulated" });
     if let Some(truncated) = &file.header.truncated {
         about["truncated"] = json!(truncated);
     }
-    let mut text = format!("{{\"displayTimeUnit\":\"ms\",\"otherData\":{about},\"traceEvents\":[");
-    // Serialize events one by one, because a single JSON tree would need many times the memory.
-    let events = processes.names(file).into_iter().chain(slices(&reading, &processes, &happenings, &flights));
+    write!(out, "{{\"displayTimeUnit\":\"ms\",\"otherData\":{about},\"traceEvents\":[")?;
+
+    let events = processes.names(file).into_iter().chain(slices(&reading, &processes, window));
     let spans = operations(&reading, &processes, window);
     let spans = spans.chain(work(&reading, &processes, window)).chain(faults(file, window));
     for (number, event) in events.chain(spans).enumerate() {
-        let _ = write!(text, "{}{event}", if number == 0 { "" } else { ",\n" });
+        write!(out, "{}{event}", if number == 0 { "" } else { ",\n" })?;
     }
-    text + "]}\n"
+    out.write_str("]}\n")
 }
 
 /// Converts a time to microseconds with three decimals, so that no nanosecond is lost.
@@ -69,7 +68,7 @@ struct Processes {
 }
 
 impl Processes {
-    fn of(file: &TraceFile) -> Self {
+    fn of(file: &TraceFile<'_>) -> Self {
         let mut services = BTreeMap::new();
         for service in file.header.services.iter().flatten() {
             let next = FIRST + u32::try_from(services.len()).unwrap_or(u32::MAX - FIRST);
@@ -89,7 +88,7 @@ impl Processes {
         }
     }
 
-    fn names(&self, file: &TraceFile) -> Vec<Value> {
+    fn names(&self, file: &TraceFile<'_>) -> Vec<Value> {
         let meta = |name: &str, pid: u32, tid: u64, key: &str, value: Value| json!({ "ph": "M", "name": name, "pid": pid, "tid": tid, "args": { key: value } });
         let mut events = Vec::new();
         let own = [("clients", self.clients, 0), ("faults", FAULTS, 1), ("network", NETWORK, 2)];
@@ -113,34 +112,32 @@ impl Processes {
 fn slices<'a>(
     reading: &'a TraceReading<'_>,
     processes: &'a Processes,
-    happenings: &'a [Happening],
-    flights: &[Flight],
+    window: Window,
 ) -> impl Iterator<Item = Value> + 'a {
-    let lengths = lengths(happenings);
-    let mut ends: Vec<_> = (1..)
-        .zip(flights)
-        .flat_map(|(id, flight): (u64, _)| [(flight.from, id, flight.to, "s"), (flight.to, id, flight.to, "f")])
-        .collect();
-    ends.arrange();
-    let mut ends = ends.into_iter().peekable();
-    (0..happenings.len()).flat_map(move |place| {
-        let mut events = vec![slice(reading, processes, &happenings[place], lengths[place])];
-        while let Some((_, id, arrives, phase)) = ends.next_if(|&(at, ..)| at == place) {
-            let message = reading.message(happenings[arrives].record);
-            let name = message.map_or("message", |message| message.kind);
-            events.push(end_of_arrow(processes, &happenings[place], name, id, phase));
+    // The arrows are numbered from 1, in the order of the records at which they end.
+    let mut arrows: Vec<usize> = reading.flights(window).map(|[_, to]| to.record).collect();
+    arrows.sort_unstable();
+
+    reading.happenings(window).zip(lengths(reading, window)).flat_map(move |(happening, length)| {
+        let mut events = vec![slice(reading, processes, &happening, length)];
+        let ends = std::iter::once((happening, "f")).chain(reading.consequences(happening).map(|to| (to, "s")));
+        for (to, phase) in ends.filter(|(to, _)| !to.is_sending) {
+            let Ok(arrow) = arrows.binary_search(&to.record) else { continue };
+            let name = reading.message(to.record).map_or("message", |message| message.kind);
+            events.push(end_of_arrow(processes, &happening, name, arrow + 1, phase));
         }
         events
     })
 }
 
 /// Returns the drawn length of each event in nanoseconds, cut off at the next event of its lane.
-fn lengths(happenings: &[Happening]) -> Vec<u64> {
-    let mut lengths = vec![SHOWN_NS; happenings.len()];
-    let mut last: BTreeMap<Lane, usize> = BTreeMap::new();
-    for (place, happening) in happenings.iter().enumerate() {
-        if let Some(before) = last.insert(happening.lane, place) {
-            let gap = happening.at.since(happenings[before].at).as_nanos();
+fn lengths(reading: &TraceReading<'_>, window: Window) -> Vec<u16> {
+    let mut lengths: Vec<u16> = Vec::new();
+    let mut last: BTreeMap<Lane, (usize, Time)> = BTreeMap::new();
+    for (place, happening) in reading.happenings(window).enumerate() {
+        lengths.push(SHOWN_NS);
+        if let Some((before, at)) = last.insert(happening.lane, (place, happening.at)) {
+            let gap = u16::try_from(happening.at.since(at).as_nanos()).unwrap_or(u16::MAX);
             lengths[before] = lengths[before].min(gap);
             lengths[place] = if gap == 0 { 0 } else { SHOWN_NS };
         }
@@ -148,7 +145,7 @@ fn lengths(happenings: &[Happening]) -> Vec<u64> {
     lengths
 }
 
-fn slice(reading: &TraceReading<'_>, processes: &Processes, happening: &Happening, length: u64) -> Value {
+fn slice(reading: &TraceReading<'_>, processes: &Processes, happening: &Happening, length: u16) -> Value {
     let (pid, tid) = processes.place(happening.lane);
     let record = reading.record(happening.record);
     let (kind, content) = reading.file.label(record);
@@ -156,13 +153,13 @@ fn slice(reading: &TraceReading<'_>, processes: &Processes, happening: &Happenin
     let name = if kind.is_empty() { what.to_owned() } else { format!("{what} {kind}") };
     json!({
         "ph": "X", "cat": what, "name": name, "pid": pid, "tid": tid,
-        "ts": microseconds(happening.at), "dur": length as f64 / 1e3,
+        "ts": microseconds(happening.at), "dur": f64::from(length) / 1e3,
         "args": { "event": happening.record, "cause": record.cause, "content": content },
     })
 }
 
 /// Returns the flow event for the start or the end of a message.
-fn end_of_arrow(processes: &Processes, happening: &Happening, name: &str, id: u64, phase: &str) -> Value {
+fn end_of_arrow(processes: &Processes, happening: &Happening, name: &str, id: usize, phase: &str) -> Value {
     let (pid, tid) = processes.place(happening.lane);
     let mut end = json!({
         "ph": phase, "cat": "message", "name": name, "id": id, "pid": pid, "tid": tid,
@@ -191,13 +188,15 @@ fn operations<'a>(
     window: Window,
 ) -> impl Iterator<Item = Value> + 'a {
     let pid = processes.clients;
-    let spans = move |operation: &'a TraceOperation| {
+    let operations = &reading.file.header.operations;
+    let spans = move |place: usize| {
+        let operation = operations.get(place);
         let ends = operation.ends();
         let args = json!({ "request": operation.request, "outcome": operation.outcome, "reason": operation.reason, "degraded": operation.degraded });
         let name = operation.request.split(' ').next().unwrap_or("operation");
         let [begins, over] = span("operation", name, &operation.id, pid, ends, args);
         let mut events = vec![begins];
-        let legs = reading.legs(operation);
+        let legs = reading.legs(&operation);
         for (attempt, leg) in (1..).zip(legs.iter().filter(|leg| leg.parent.is_none() && leg.kind == LegKind::Call)) {
             let name = format!("ask {}", reading.file.name(leg.peer));
             // Clamp the call to its operation, because an answer may arrive after the operation has ended.
@@ -223,7 +222,7 @@ fn operations<'a>(
         }
         events
     };
-    reading.file.header.operations.iter().filter(move |operation| window.overlaps(operation.ends())).flat_map(spans)
+    (0..operations.len()).filter(move |&place| window.overlaps(operations.head(place).ends())).flat_map(spans)
 }
 
 /// Returns a span for each job of a processor.
@@ -246,7 +245,7 @@ fn work<'a>(
 }
 
 /// Returns a span for each fault. A fault that never ended lasts until the end of the trace.
-fn faults(file: &TraceFile, window: Window) -> impl Iterator<Item = Value> {
+fn faults(file: &TraceFile<'_>, window: Window) -> impl Iterator<Item = Value> {
     let spans = move |fault: &TracedFault| {
         let ends = file.span_of(fault).filter(|&ends| window.overlaps(ends))?;
         let targets: Vec<_> = fault.targets.iter().map(|&node| file.name(node)).collect();

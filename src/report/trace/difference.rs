@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use partita_check::counted;
+use partita_kernel::Record;
 
 use super::file::TraceFile;
 
@@ -11,8 +12,8 @@ const CAUSES: usize = 6;
 
 /// Describes the first event at which two traces differ, with its causes on both sides. Returns `None` if they are
 /// equal, which a truncated trace never is.
-pub fn difference(one: &TraceFile, other: &TraceFile) -> Option<String> {
-    let first = one.trace.first_difference(&other.trace);
+pub fn difference(one: &TraceFile<'_>, other: &TraceFile<'_>) -> Option<String> {
+    let first = Record::first_difference(one.records(), other.records());
     let comparable = known_start(one).min(known_start(other));
     if comparable < usize::MAX && first.is_none_or(|first| first >= comparable) {
         return Some(of_truncated(one, other));
@@ -49,7 +50,7 @@ pub fn difference(one: &TraceFile, other: &TraceFile) -> Option<String> {
 }
 
 /// Returns the number of events from the start of its run that a trace knows. A whole trace also knows that no more follow.
-fn known_start(trace: &TraceFile) -> usize {
+fn known_start(trace: &TraceFile<'_>) -> usize {
     match &trace.header.truncated {
         None => usize::MAX,
         Some(window) if window.from_ns > 0 => 0,
@@ -59,7 +60,7 @@ fn known_start(trace: &TraceFile) -> usize {
     }
 }
 
-fn of_truncated(one: &TraceFile, other: &TraceFile) -> String {
+fn of_truncated(one: &TraceFile<'_>, other: &TraceFile<'_>) -> String {
     let mut text = String::new();
     for (side, trace) in [("first", one), ("second", other)] {
         text.extend(trace.truncation().map(|words| format!("The {side} trace is {words}.\n")));

@@ -11,7 +11,7 @@ use super::window::Window;
 const FILLS: [&str; 6] = ["#9ad0f5", "#ffd28a", "#a6e3cd", "#f3c1dc", "#f6ef9c", "#ffb38a"];
 
 /// The topology as a graph in the DOT language.
-pub(super) fn write(file: &TraceFile, window: Window) -> String {
+pub(super) fn write(file: &TraceFile<'_>, window: Window) -> String {
     let header = &file.header;
     let mut text = format!("graph {} {{\n", quoted(&header.scenario));
     text.extend(file.truncation().map(|words| format!("  label={};\n", quoted(&format!("The trace is {words}.")))));
@@ -44,7 +44,7 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
     text
 }
 
-fn attributes(file: &TraceFile, node: u32, window: Window) -> String {
+fn attributes(file: &TraceFile<'_>, node: u32, window: Window) -> String {
     let name = file.name(node);
     let mut services: Vec<_> = file.header.services.iter().flatten().map(String::as_str).collect();
     services.dedup();

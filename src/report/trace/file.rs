@@ -1,24 +1,24 @@
 //! The file of a trace: a header that maps numbers to names, then the records as the kernel keeps them.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::io::{self, BufWriter, Write};
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use partita_host::{CallId, Tag};
-use partita_kernel::{DecodedTrace, Gather, Record, Time, TraceError, stable_hash_str};
-use partita_load::{Operation, Outcome};
+use partita_host::Tag;
+use partita_kernel::{DecodedTrace, Record, Time, Trace, TraceError, stable_hash_str};
 use partita_scenario::{Run, SIMULATION_REVISION, TraceWindow};
 
 use super::super::json::{digest, integer};
+use super::operations::Operations;
 use super::payloads::StoredPayload;
-use super::stored_spans::StoredSpan;
 
 /// The names and descriptions that a trace's records refer to by number.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct TraceHeader {
+pub(super) struct TraceHeader<'a> {
     pub(super) scenario: String,
     pub(super) seed: Value,
     /// The revision of the simulation. Releases before 0.7.0 recorded none.
@@ -31,9 +31,8 @@ pub(super) struct TraceHeader {
     /// The zone of each node; empty where the scenario names none.
     pub(super) zones: Vec<String>,
     pub(super) faults: Vec<TracedFault>,
-    /// The operations of the clients, in the order in which they began.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(super) operations: Vec<TraceOperation>,
+    #[serde(skip_serializing_if = "Operations::is_empty")]
+    pub(super) operations: Operations<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) truncated: Option<Truncation>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -63,44 +62,8 @@ pub(super) struct TracedFault {
     pub(super) end_ns: Option<u64>,
 }
 
-/// An operation of a client.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(super) struct TraceOperation {
-    pub(super) id: String,
-    pub(super) request: String,
-    /// The endpoint that was called. Older files lack it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) endpoint: Option<String>,
-    pub(super) invoked_ns: u64,
-    pub(super) completed_ns: u64,
-    /// `ok`, `no`, `fail` or `info`.
-    pub(super) outcome: String,
-    /// The reason why the operation was not answered.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) reason: Option<String>,
-    /// The operation's calls, one per attempt. They are recorded explicitly, because times cannot distinguish two
-    /// sessions that send the same request at once.
-    pub(super) calls: Vec<u64>,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(super) degraded: bool,
-    /// The node of its client. Files from before 0.3.0 have neither this nor the spans.
-    pub(super) client: Option<u32>,
-    pub(super) spans: Option<Vec<StoredSpan>>,
-}
-
-impl TraceOperation {
-    /// Its invocation and its completion.
-    pub(super) fn ends(&self) -> (Time, Time) {
-        (Time::from_nanos(self.invoked_ns), Time::from_nanos(self.completed_ns.max(self.invoked_ns)))
-    }
-
-    pub(super) fn is_answered(&self) -> bool {
-        matches!(self.outcome.as_str(), "ok" | "no")
-    }
-}
-
-impl TraceHeader {
-    fn of(scenario: &str, run: &Run) -> Self {
+impl<'a> TraceHeader<'a> {
+    fn of(scenario: &str, run: &'a Run) -> Self {
         Self {
             scenario: scenario.to_owned(),
             seed: integer(run.seed),
@@ -109,7 +72,7 @@ impl TraceHeader {
             services: run.homes.iter().map(|home| home.service.clone()).collect(),
             zones: run.homes.iter().map(|home| home.zone.clone()).collect(),
             faults: faults(run),
-            operations: operations(run),
+            operations: Operations::of(run),
             payloads: run.payloads.iter().map(StoredPayload::of).collect(),
             truncated: run.trace_window.map(|window| Truncation {
                 from_ns: window.from.as_nanos(),
@@ -134,93 +97,85 @@ fn faults(run: &Run) -> Vec<TracedFault> {
     run.faults.iter().map(fault).collect()
 }
 
-/// Returns the indices in the history of the operations that a run's trace has, ascending.
-pub(crate) fn traced_operations(run: &Run) -> Vec<usize> {
-    let window = run.trace_window;
-    let operations = run.history().operations.iter().take(run.recording.calls.len()).enumerate();
-    operations.filter(|(_, it)| window.is_none_or(|window| window.covers(it))).map(|(index, _)| index).collect()
-}
-
-fn operations(run: &Run) -> Vec<TraceOperation> {
-    let history = run.history();
-    let trees = run.spans.as_ref();
-    let finders: Vec<_> = history.clients.iter().map(|client| trees.map(|trees| trees.roots_of(client))).collect();
-    let root_of = |operation: &Operation| finders[operation.client as usize].as_ref()?(operation.number);
-    let traced = traced_operations(run);
-    let places = traced.iter().map(|&index| &history.operations[index]).enumerate();
-    let places: BTreeMap<_, _> = places.filter_map(|(place, operation)| Some((root_of(operation)?, place))).gather();
-    let operation = |(operation, calls): (&Operation, &Vec<partita_host::CallId>)| {
-        let tree = trees.zip(root_of(operation));
-        let (outcome, reason) = match &operation.outcome {
-            Outcome::Ok(_) => ("ok", None),
-            Outcome::No(_) => ("no", None),
-            Outcome::Fail(reason) => ("fail", Some(reason.clone())),
-            Outcome::Info(reason) => ("info", Some(reason.clone())),
-        };
-        let name = |endpoint: Option<_>| run.endpoints.names.get(&endpoint?).cloned();
-        let of_call = |call: CallId| run.endpoints.of_calls.get(&call.number()).copied();
-        let endpoint = run.recording.endpoint(operation.client, operation.number);
-        let endpoint_of = |call| name(if calls.contains(&call) { endpoint } else { of_call(call) });
-        let place_of = |root| places.get(&root).copied();
-        TraceOperation {
-            id: history.id(operation),
-            request: operation.request.to_string(),
-            endpoint: name(endpoint),
-            invoked_ns: operation.invoked.as_nanos(),
-            completed_ns: operation.completed.as_nanos(),
-            outcome: outcome.to_owned(),
-            reason,
-            calls: calls.iter().map(|call| call.number()).collect(),
-            degraded: operation.is_degraded(),
-            client: tree.map(|(trees, root)| trees.all()[root].node.0),
-            spans: tree.map(|(trees, root)| StoredSpan::below(trees, root, place_of, endpoint_of)),
-        }
-    };
-    traced.iter().map(|&index| (&history.operations[index], &run.recording.calls[index])).map(operation).collect()
-}
-
 /// Encodes a run's trace in its canonical binary form, after a descriptive header. Returns `None` if the run did not
 /// keep its trace. `scenario` is the scenario's name.
 pub fn trace_file(scenario: &str, run: &Run) -> Option<Vec<u8>> {
-    if !run.trace.is_keeping() {
-        return None;
+    let mut bytes = Vec::new();
+    write_trace_file(scenario, run, &mut bytes).ok()?;
+    run.trace.is_keeping().then_some(bytes)
+}
+
+/// Writes the bytes of [`trace_file`] piece by piece.
+///
+/// # Errors
+/// If a write fails.
+pub fn write_trace_file(scenario: &str, run: &Run, out: &mut dyn Write) -> io::Result<()> {
+    let Some(TraceFile { header, .. }) = TraceFile::of(scenario, run) else { return Ok(()) };
+
+    // The length of the header precedes it, and the header may be as large as the records. So it is built twice instead of being kept.
+    let mut length = ByteCounter(0);
+    serde_json::to_writer(&mut length, &header)?;
+    run.trace.encode_into(out, length.0, &|out| {
+        let mut buffered = BufWriter::new(out);
+        serde_json::to_writer(&mut buffered, &header)?;
+        buffered.flush()
+    })
+}
+
+struct ByteCounter(u64);
+
+impl Write for ByteCounter {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0 += bytes.len() as u64;
+        Ok(bytes.len())
     }
-    let header = serde_json::to_vec(&TraceHeader::of(scenario, run)).unwrap_or_default();
-    run.trace.encode(&header)
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }
 
-/// A trace read from a file.
-#[derive(Clone, Debug)]
-pub struct TraceFile {
-    pub(super) header: TraceHeader,
-    pub(super) trace: DecodedTrace,
+/// A trace as its file has it. It is either read from one, or a view of a run.
+#[derive(Debug)]
+pub struct TraceFile<'a> {
+    pub(super) header: TraceHeader<'a>,
+    source: RecordSource<'a>,
 }
 
-impl TraceFile {
+#[derive(Debug)]
+enum RecordSource<'a> {
+    File(DecodedTrace),
+    Run(&'a Trace),
+}
+
+impl<'a> TraceFile<'a> {
     /// Returns the trace of a run, or `None` if it was not kept. `scenario` is the scenario's name.
-    pub fn of(scenario: &str, run: &Run) -> Option<Self> {
-        Self::decode(&trace_file(scenario, run)?).ok()
+    pub fn of(scenario: &str, run: &'a Run) -> Option<Self> {
+        let view = || Self { header: TraceHeader::of(scenario, run), source: RecordSource::Run(&run.trace) };
+        run.trace.is_keeping().then(view)
     }
 
-    /// Reads a trace.
+    /// Reads a trace. Bytes that are passed by value are freed before the header is parsed.
     ///
     /// # Errors
     /// Fails if the bytes are damaged or are not a trace of this version.
-    pub fn decode(bytes: &[u8]) -> Result<Self, TraceError> {
-        let trace = DecodedTrace::decode(bytes)?;
+    pub fn decode(bytes: impl AsRef<[u8]>) -> Result<Self, TraceError> {
+        let mut trace = DecodedTrace::decode(bytes.as_ref())?;
+        drop(bytes);
+
         // The header is only descriptive, and another program may write a different one.
-        let header = serde_json::from_slice(&trace.header).unwrap_or_default();
-        Ok(Self { header, trace })
+        let header = serde_json::from_slice(&std::mem::take(&mut trace.header)).unwrap_or_default();
+        Ok(Self { header, source: RecordSource::File(trace) })
     }
 
     /// Returns the number of events.
     pub fn len(&self) -> usize {
-        self.trace.records.len()
+        self.records().len()
     }
 
     /// Whether the trace has no events.
     pub fn is_empty(&self) -> bool {
-        self.trace.records.is_empty()
+        self.records().is_empty()
     }
 
     /// If the trace is truncated, returns the words that say so.
@@ -232,11 +187,29 @@ impl TraceFile {
 
     /// Returns the digest of the whole run.
     pub fn run_digest(&self) -> String {
-        self.header.truncated.as_ref().map_or_else(|| digest(self.trace.digest), |it| it.run_digest.clone())
+        self.header.truncated.as_ref().map_or_else(|| digest(self.digest_of_records()), |it| it.run_digest.clone())
     }
 
     pub(super) fn records(&self) -> &[Record] {
-        &self.trace.records
+        match &self.source {
+            RecordSource::File(trace) => &trace.records,
+            RecordSource::Run(trace) => trace.records(),
+        }
+    }
+
+    pub(super) fn digest_of_records(&self) -> u64 {
+        match &self.source {
+            RecordSource::File(trace) => trace.digest,
+            RecordSource::Run(trace) => trace.digest_of_records(),
+        }
+    }
+
+    /// Returns the label of a record with all its parts, which tabs separate.
+    pub(super) fn whole_label(&self, record: &Record) -> &str {
+        match &self.source {
+            RecordSource::File(trace) => trace.label(record.label),
+            RecordSource::Run(trace) => trace.label(record.label),
+        }
     }
 
     /// Returns the interval in which a fault was active, or `None` if it never started. Without an end it lasts until
@@ -257,7 +230,11 @@ impl TraceFile {
     pub(super) fn nodes(&self) -> BTreeSet<u32> {
         let is_about_nodes = |record: &&Record| Tag::from_number(record.fact.tag).is_some_and(Tag::is_about_nodes);
         let acting = self.records().iter().filter(is_about_nodes).flat_map(|record| [record.fact.a, record.fact.b]);
-        acting.chain((0..).zip(&self.header.nodes).map(|(node, _)| node)).gather()
+
+        // Collecting would first copy the nodes of all records.
+        let mut nodes = BTreeSet::new();
+        nodes.extend(acting.chain((0..).zip(&self.header.nodes).map(|(node, _)| node)));
+        nodes
     }
 
     /// The service of a node; `None` for a client.
@@ -267,7 +244,7 @@ impl TraceFile {
 
     /// The kind and the content of a record's label.
     pub(super) fn label(&self, record: &Record) -> (&str, &str) {
-        let label = self.trace.label(record.label);
+        let label = self.whole_label(record);
         let (kind, content) = label.split_once('\t').unwrap_or((label, ""));
         // The label of a dropped message ends with the fault that dropped it.
         let is_death = record.fact.tag == Tag::Drop as u8;
@@ -276,7 +253,7 @@ impl TraceFile {
 
     /// Returns the fault that dropped a message, if a fault did.
     pub(super) fn killer(&self, record: &Record) -> Option<&str> {
-        let (_, fault) = self.trace.label(record.label).rsplit_once('\t')?;
+        let (_, fault) = self.whole_label(record).rsplit_once('\t')?;
         (record.fact.tag == Tag::Drop as u8 && !fault.is_empty()).then_some(fault)
     }
 

@@ -19,7 +19,7 @@ impl RequestTree<'_, '_> {
                     let within = |parent| (effect, parent);
                     let (fact, call) = (&reading.record(effect).fact, reading.call_of(reading.record(effect)));
                     let is_request = |call: &u64| {
-                        reading.calls.get(call).is_some_and(|call| call.request.or(call.lost_request) == Some(effect))
+                        reading.call(*call).is_some_and(|call| call.request.or(call.lost_request) == Some(effect))
                     };
                     open.extend(match (reading.tag(effect), call.filter(is_request)) {
                         (_, Some(call)) => self.infer_call(call, Some(parent), until),
@@ -40,8 +40,8 @@ impl RequestTree<'_, '_> {
     /// Adds a call and its serving. Returns the record of the request and the place of the serving, if the request arrived.
     fn infer_call(&mut self, number: u64, parent: Option<usize>, until: Time) -> Option<(usize, usize)> {
         let reading = self.reading;
-        let call = reading.calls.get(&number)?;
-        self.add_records_of(call);
+        let call = reading.call(number)?;
+        self.add_records_of(&call);
         let (caller, callee, said, start) =
             match call.request.or(call.lost_request).and_then(|it| reading.message(it)) {
                 Some(message) => (message.from, message.to, message.kind, message.sent),
@@ -56,7 +56,7 @@ impl RequestTree<'_, '_> {
         let end = call.answer.or(call.given_up).map_or(until, |told| reading.time(told)).max(start);
         let (error, death) = match call.answer.map(|answer| reading.file.label(reading.record(answer)).0) {
             Some(kind) => ((kind != "reply").then_some(kind), None),
-            None => (Some("timeout"), self.death_of(call)),
+            None => (Some("timeout"), self.death_of(&call)),
         };
         let place = self.legs.len();
         self.legs.push(Leg { error, death, ..Leg::new(LegKind::Call, (caller, callee), (start, end), parent, said) });

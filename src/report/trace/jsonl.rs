@@ -1,6 +1,6 @@
 //! Partita's own JSONL format: a header, then one event a line. `docs/reference/trace-format.md` describes it.
 
-use std::fmt::Write as _;
+use std::fmt::{self, Display};
 
 use serde_json::{Value, json};
 
@@ -17,22 +17,16 @@ const VERSION: u32 = 1;
 
 impl Selection {
     /// The selected events as JSONL, behind the header.
-    pub fn jsonl(&self, file: &TraceFile) -> String {
-        write(file, self)
+    pub fn jsonl(&self, file: &TraceFile<'_>) -> impl Display {
+        fmt::from_fn(move |out| {
+            let reading = TraceReading::new(file);
+            writeln!(out, "{}", header(file))?;
+            self.of(&reading).try_for_each(|number| writeln!(out, "{}", line(&reading, number)))
+        })
     }
 }
 
-/// Writes the selected events of a trace as JSONL.
-pub(super) fn write(file: &TraceFile, selection: &Selection) -> String {
-    let reading = TraceReading::new(file);
-    let mut text = header(file).to_string() + "\n";
-    for number in selection.of(&reading) {
-        let _ = writeln!(text, "{}", line(&reading, number));
-    }
-    text
-}
-
-fn header(file: &TraceFile) -> Value {
+fn header(file: &TraceFile<'_>) -> Value {
     let header = &file.header;
     let fault = |fault: &TracedFault| {
         json!({
@@ -73,7 +67,7 @@ fn line(reading: &TraceReading<'_>, number: usize) -> Value {
     let node = |node| tag.filter(|tag| tag.is_about_nodes()).map(|_| file.name(node));
     let occasion = (tag == Some(Tag::Token)).then(|| file.words(number));
     let change = (tag == Some(Tag::Clock)).then(|| clock_change(fact));
-    let operation = reading.call_of(record).and_then(|call| reading.operations.get(&call));
+    let operation = reading.call_of(record).and_then(|call| reading.operation_of(call));
     let mut line = json!({
         "event": number,
         "t_ns": integer(fact.time.as_nanos()),
@@ -98,8 +92,8 @@ fn line(reading: &TraceReading<'_>, number: usize) -> Value {
             line["fault"] = json!(file.killer(record));
         }
     }
-    if let Some(&operation) = operation {
-        line["operation"] = json!(file.header.operations[operation].id);
+    if let Some(operation) = operation {
+        line["operation"] = json!(operation.id);
     }
     line
 }

@@ -7,7 +7,8 @@ use partita_host::Tag;
 use partita_kernel::Time;
 
 use super::error_types::ErrorType;
-use super::file::{TraceFile, TraceOperation};
+use super::file::TraceFile;
+use super::operations::TraceOperation;
 use super::reading::{TraceReading, TracedCall};
 use super::stored_spans::{LegKind, StoredSpan};
 
@@ -60,12 +61,13 @@ impl<'a> Leg<'a> {
     }
 }
 
-impl TraceFile {
-    /// The legs of some operations, given by their places in the history.
-    pub(crate) fn legs_of(&self, operations: &[usize]) -> Vec<Vec<Leg<'_>>> {
+impl TraceFile<'_> {
+    /// Passes the legs of some operations, which are given by their places in the trace, to `visit`.
+    pub(crate) fn visit_legs<T>(&self, operations: Vec<(usize, T)>, mut visit: impl FnMut(T, &[Leg<'_>])) {
         let reading = TraceReading::new(self);
-        let operations = operations.iter().filter_map(|&place| self.header.operations.get(place));
-        operations.map(|operation| reading.legs(operation)).collect()
+        for (place, tag) in operations {
+            visit(tag, &reading.legs(&self.header.operations.get(place)));
+        }
     }
 }
 
@@ -103,7 +105,7 @@ pub(super) struct RequestTree<'r, 'a> {
 impl<'a> RequestTree<'_, 'a> {
     fn add_spans(&mut self, spans: &'a [StoredSpan], until: Time) {
         let reading = self.reading;
-        let call_of = |span: &StoredSpan| reading.calls.get(&span.call?).copied();
+        let call_of = |span: &StoredSpan| reading.call(span.call?);
         let mut served = Vec::new();
         for (place, span) in spans.iter().enumerate() {
             // A damaged file cannot make a cycle.

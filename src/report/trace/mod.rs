@@ -1,10 +1,10 @@
 //! Traces: their file, their description in words, and exports for other tools.
 //!
 //! Every export starts from a [`TraceFile`], so a saved trace converts to exactly what `run --trace` would have
-//! written. `reading` indexes the records once (messages, calls, causes), `legs` builds the parts of one operation,
+//! written. `reading` indexes the records (messages, calls, causes), `legs` builds the parts of one operation,
 //! and each format has its own file.
 //!
-//! The cost of this design is that `run --trace` encodes its trace and decodes it again.
+//! An export is many times as large as its trace, so it is produced while it is written, and never kept.
 
 mod chrome;
 mod difference;
@@ -15,6 +15,7 @@ mod ids;
 mod inferred_legs;
 mod jsonl;
 mod legs;
+mod operations;
 mod otlp;
 mod outline;
 mod payloads;
@@ -27,13 +28,15 @@ mod window;
 mod words;
 
 pub use difference::difference;
-pub(super) use file::traced_operations;
-pub use file::{TraceFile, trace_file};
+pub use file::{TraceFile, trace_file, write_trace_file};
 pub(super) use legs::Leg;
+pub(super) use operations::traced_operations;
 pub use select::Selection;
 pub use why::why;
 use window::Window;
 pub(super) use words::clock_change;
+
+use std::fmt::{self, Display};
 
 use partita_kernel::Time;
 
@@ -73,21 +76,21 @@ impl TraceForm {
     }
 
     /// A trace in this form.
-    pub fn write(self, file: &TraceFile) -> String {
-        self.write_between(file, Time::ZERO, None)
+    pub fn write(self, file: &TraceFile<'_>) -> String {
+        self.text_between(file, Time::ZERO, None).to_string()
     }
 
-    /// Writes the part of a trace from `from` on, and before `until` if that is given. Operations and faults that
-    /// overlap the window are included whole.
-    pub fn write_between(self, file: &TraceFile, from: Time, until: Option<Time>) -> String {
+    /// Returns the part of a trace from `from` on, and before `until` if that is given, as a text that is produced while it is
+    /// formatted. Operations and faults that overlap the window are included whole.
+    pub fn text_between(self, file: &TraceFile<'_>, from: Time, until: Option<Time>) -> impl Display {
         let window = Window { from, until };
-        match self {
-            Self::Jsonl => jsonl::write(file, &Selection { from, until, ..Selection::default() }),
-            Self::Chrome => chrome::write(file, window),
-            Self::Otlp => otlp::write(file, window),
-            Self::Shiviz => shiviz::write(file, window),
-            Self::Dot => dot::write(file, window),
-        }
+        fmt::from_fn(move |out| match self {
+            Self::Jsonl => Selection { from, until, ..Selection::default() }.jsonl(file).fmt(out),
+            Self::Chrome => chrome::write(file, window, out),
+            Self::Otlp => otlp::write(file, window, out),
+            Self::Shiviz => shiviz::write(file, window, out),
+            Self::Dot => out.write_str(&dot::write(file, window)),
+        })
     }
 }
 

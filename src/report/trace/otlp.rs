@@ -7,16 +7,18 @@
 //! conventions where these have one, else they begin with `partita.`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use serde_json::{Value, json};
 
 use partita_call::Reason;
-use partita_host::Request;
-use partita_kernel::{Gather, Time, stable_hash_str};
+use partita_host::{Request, Tag};
+use partita_kernel::{Time, stable_hash_str};
 
 use super::error_types::ErrorType;
-use super::file::{TraceFile, TraceOperation};
+use super::file::TraceFile;
 use super::legs::Leg;
+use super::operations::TraceOperation;
 use super::reading::TraceReading;
 use super::stored_spans::{DEGRADED, LegKind};
 use super::window::Window;
@@ -34,39 +36,74 @@ const ERROR: u32 = 2;
 /// The attribute for the name of an endpoint. The conventions have one only for RPC spans, where it includes the service.
 const ENDPOINT: &str = "partita.endpoint";
 
-/// The operations as one OTLP document. Time 0 of the run is the first instant of 1970.
-pub(super) fn write(file: &TraceFile, window: Window) -> String {
+/// Writes the operations as one OTLP document. Time 0 of the run is the first instant of 1970.
+///
+/// The document groups spans by node. So the legs of an operation are built again for each of its nodes, instead of being kept.
+pub(super) fn write(file: &TraceFile<'_>, window: Window, out: &mut fmt::Formatter<'_>) -> fmt::Result {
     let reading = TraceReading::new(file);
-    // Keep spans serialized, because JSON trees would need many times the memory.
-    let mut spans: BTreeMap<u32, Vec<String>> = BTreeMap::new();
     let queues = queues(&reading);
     // Ids include the digest, so that one tool can hold two runs of the same scenario.
-    let run = stable_hash_str(&format!("{} {:016x}", file.header.scenario, file.trace.digest));
-    let operations = file.header.operations.iter().enumerate();
+    let run = stable_hash_str(&format!("{} {:016x}", file.header.scenario, file.digest_of_records()));
+    let scope = json!({ "name": "partita", "version": env!("CARGO_PKG_VERSION") });
+
+    out.write_str("{\"resourceSpans\":[")?;
+    for (number, (node, places)) in operations_by_node(&reading, window).into_iter().enumerate() {
+        let about = json!({ "attributes": resource(file, node) });
+        let comma = if number == 0 { "" } else { "," };
+        write!(out, "{comma}{{\"resource\":{about},\"scopeSpans\":[{{\"scope\":{scope},\"spans\":[")?;
+
+        let spans = places.into_iter().flat_map(|place| spans_at(&reading, &queues, (run, place), node));
+        for (number, span) in spans.enumerate() {
+            write!(out, "{}{span}", if number == 0 { "" } else { ",\n" })?;
+        }
+        out.write_str("]}]}")?;
+    }
+    out.write_str("]}\n")
+}
+
+/// Returns for each node the places of the operations that have a span there.
+fn operations_by_node(reading: &TraceReading<'_>, window: Window) -> BTreeMap<u32, Vec<usize>> {
+    let mut by_node: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
+    let operations = reading.file.header.operations.iter().enumerate();
     for (place, operation) in operations.filter(|(_, operation)| window.overlaps(operation.ends())) {
-        let legs = reading.legs(operation);
-        // In an older file, an operation without calls does not name its client.
-        let Some(client) = operation.client.or(legs.first().map(|leg| leg.node)) else { continue };
-        let (trace, root) = ids(run, place);
-        // The root span begins when the operation was due, before any wait for a session.
-        let start = legs.iter().map(|leg| leg.start).fold(operation.ends().0, Time::min);
-        spans.entry(client).or_default().push(root_span(operation, &trace, root, start).to_string());
-        for (number, leg) in (root + 1..).zip(&legs) {
-            let parent = leg.parent.map_or(root, |parent| root + 1 + parent as u64);
-            let mut span = span(file, leg, &queues, &trace, (number, parent));
-            if let Some((trace, root)) = leg.span.and_then(|span| span.shared).map(|place| ids(run, place)) {
-                span["links"] = json!([{ "traceId": trace, "spanId": format!("{root:016x}") }]);
+        for node in reading.legs(&operation).iter().map(|leg| leg.node).chain(operation.client) {
+            let places = by_node.entry(node).or_default();
+            if places.last() != Some(&place) {
+                places.push(place);
             }
-            spans.entry(leg.node).or_default().push(span.to_string());
         }
     }
-    let scope = json!({ "name": "partita", "version": env!("CARGO_PKG_VERSION") });
-    let resource = |(node, spans): (u32, Vec<String>)| {
-        let (about, spans) = (json!({ "attributes": resource(file, node) }), spans.join(",\n"));
-        format!("{{\"resource\":{about},\"scopeSpans\":[{{\"scope\":{scope},\"spans\":[{spans}]}}]}}")
-    };
-    let resources: Vec<_> = spans.into_iter().map(resource).collect();
-    format!("{{\"resourceSpans\":[{}]}}\n", resources.join(","))
+    by_node
+}
+
+/// Returns the spans that the operation at a place has on one node.
+fn spans_at(
+    reading: &TraceReading<'_>,
+    queues: &BTreeSet<&str>,
+    (run, place): (u64, usize),
+    node: u32,
+) -> Vec<Value> {
+    let operation = reading.file.header.operations.get(place);
+    let legs = reading.legs(&operation);
+    let (trace, root) = ids(run, place);
+
+    // In an older file, only the first call of an operation names its client.
+    let mut spans = Vec::new();
+    if operation.client.or(legs.first().map(|leg| leg.node)) == Some(node) {
+        // The root span begins when the operation was due, before any wait for a session.
+        let start = legs.iter().map(|leg| leg.start).fold(operation.ends().0, Time::min);
+        spans.push(root_span(&operation, &trace, root, start));
+    }
+
+    for (number, leg) in (root + 1..).zip(&legs).filter(|(_, leg)| leg.node == node) {
+        let parent = leg.parent.map_or(root, |parent| root + 1 + parent as u64);
+        let mut span = span(reading.file, leg, queues, &trace, (number, parent));
+        if let Some((trace, root)) = leg.span.and_then(|span| span.shared).map(|place| ids(run, place)) {
+            span["links"] = json!([{ "traceId": trace, "spanId": format!("{root:016x}") }]);
+        }
+        spans.push(span);
+    }
+    spans
 }
 
 /// The id of the trace of the operation at this place, and that of its root span.
@@ -77,9 +114,11 @@ fn ids(run: u64, place: usize) -> (String, u64) {
 
 /// The services that workers poll for messages.
 fn queues<'a>(reading: &TraceReading<'a>) -> BTreeSet<&'a str> {
-    let requests = reading.calls.values().filter_map(|call| Some(reading.record(call.request?)));
+    let requests = reading.file.records().iter().filter(|record| record.fact.tag == Tag::Request as u8);
     let polls = requests.filter(|request| [Request::Take.kind(), "fetch"].contains(&reading.file.label(request).0));
-    polls.filter_map(|poll| reading.file.service(poll.fact.a)).gather()
+    let mut queues = BTreeSet::new();
+    queues.extend(polls.filter_map(|poll| reading.file.service(poll.fact.a)));
+    queues
 }
 
 fn messaging(operation: &str, name: &str, destination: &str) -> Vec<Value> {
@@ -100,7 +139,7 @@ fn degraded() -> Value {
     json!({ "key": "partita.degraded", "value": { "boolValue": true } })
 }
 
-fn resource(file: &TraceFile, node: u32) -> Vec<Value> {
+fn resource(file: &TraceFile<'_>, node: u32) -> Vec<Value> {
     let name = file.name(node);
     let mut attributes = vec![
         text("service.name", file.service(node).unwrap_or(&name)),
@@ -134,7 +173,13 @@ fn root_span(operation: &TraceOperation, trace: &str, id: u64, start: Time) -> V
     finished(trace, (id, None), (name, CLIENT), (start, operation.ends().1), attributes, reason)
 }
 
-fn span(file: &TraceFile, leg: &Leg<'_>, queues: &BTreeSet<&str>, trace: &str, (id, parent): (u64, u64)) -> Value {
+fn span(
+    file: &TraceFile<'_>,
+    leg: &Leg<'_>,
+    queues: &BTreeSet<&str>,
+    trace: &str,
+    (id, parent): (u64, u64),
+) -> Value {
     let peer = file.name(leg.peer);
     let service = file.service(leg.peer).unwrap_or(&peer);
     let method = |service: &str| leg.endpoint.map(|endpoint| format!("{service}/{endpoint}"));

@@ -2,27 +2,28 @@
 
 use std::fmt::Write as _;
 
-use super::file::{TraceFile, TraceOperation};
+use super::file::TraceFile;
 use super::ids::Identified;
 use super::legs::Leg;
+use super::operations::TraceOperation;
 use super::reading::TraceReading;
 use super::stored_spans::LegKind;
 
 /// The deepest level that is indented further.
 const DEEPEST: usize = 24;
 
-impl TraceFile {
+impl TraceFile<'_> {
     /// The spans of the operations with these ids, one on each line with its start and its duration. Messages between replicas and the
     /// work of disks are left to the list of events.
     pub fn outlines(&self, ids: &[String]) -> String {
         let reading = TraceReading::new(self);
         let outline = |id: &String| {
             let identified = reading.identify(id)?;
+            let marked = if let Identified::Call(number, ..) = identified { Some((number, &**id)) } else { None };
             let (Identified::Operation(operation) | Identified::Call(_, Some(operation))) = identified else {
                 return Some(format!("{id} is a call of background work, which belongs to no operation.\n\n"));
             };
-            let marked = if let Identified::Call(number, ..) = identified { Some((number, &**id)) } else { None };
-            Some(self.outline(operation, &reading.legs(operation), marked))
+            Some(self.outline(&operation, &reading.legs(&operation), marked))
         };
         ids.iter().filter_map(outline).collect()
     }
@@ -42,7 +43,8 @@ impl TraceFile {
             let depth = leg.parent.map_or(1, |parent| depths[parent] + 1);
             depths.push(depth);
             let (node, peer) = (self.name(leg.node), self.name(leg.peer));
-            let owner = span.shared.and_then(|place| self.header.operations.get(place));
+            let operations = &self.header.operations;
+            let owner = span.shared.filter(|&place| place < operations.len()).map(|place| operations.head(place));
             let words = match (leg.kind, owner) {
                 (LegKind::Wait, Some(owner)) => format!("{node} waits for the work of {}", owner.id),
                 (LegKind::Wait, None) => format!("{node} waits ({})", leg.said),

@@ -1,11 +1,14 @@
-//! The records, decoded once for all formats: lanes of events, messages from send to end, calls.
+//! The records, decoded in one way for all formats: lanes of events, messages from send to end, calls.
 
-use std::collections::BTreeMap;
+use std::borrow::Cow;
+use std::cell::OnceCell;
 
 use partita_host::{CallId, Tag, class};
-use partita_kernel::{Arrange, Gather, Record, Time};
+use partita_kernel::{Record, Time};
 
 use super::file::TraceFile;
+use super::operations::TraceOperation;
+use super::window::Window;
 use super::words::death;
 
 /// The timeline that an event belongs to.
@@ -21,22 +24,13 @@ pub(super) enum Lane {
 
 /// An event on a lane: a record, or the sending of a message that has no record on its sender's lane, as with a
 /// client's scheduled request.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Happening {
     /// The number of the record. For a sending, that of the message's delivery or drop.
     pub(super) record: usize,
     pub(super) is_sending: bool,
     pub(super) lane: Lane,
     pub(super) at: Time,
-    /// The direct causes of this event, apart from the previous event on its lane.
-    pub(super) causes: Vec<usize>,
-}
-
-/// A message's path, as the indices of the happenings at its two ends.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Flight {
-    pub(super) from: usize,
-    pub(super) to: usize,
 }
 
 /// A message that was delivered or dropped.
@@ -75,38 +69,51 @@ impl TracedCall {
     }
 }
 
-/// A trace with indexes of its calls and of each record's effects.
+/// A trace with indexes of its calls and of each record's effects. Each index is built at its first use.
 pub(super) struct TraceReading<'a> {
-    pub(super) file: &'a TraceFile,
-    pub(super) calls: BTreeMap<u64, TracedCall>,
-    /// The operation of each call of a client, by its place in the header.
-    pub(super) operations: BTreeMap<u64, usize>,
-    /// For each record, the offset of its effects in `effects`.
-    first_effects: Vec<usize>,
-    effects: Vec<usize>,
+    pub(super) file: &'a TraceFile<'a>,
+    /// The call and the number of each record that is part of one, sorted.
+    calls: OnceCell<Vec<(u64, usize)>>,
+    /// Each call of a client and the place of its operation, sorted.
+    operations: OnceCell<Vec<(u64, usize)>>,
+    /// The result of [`effects`].
+    effects: OnceCell<(Vec<usize>, Vec<usize>)>,
 }
 
 impl<'a> TraceReading<'a> {
-    pub(super) fn new(file: &'a TraceFile) -> Self {
-        let operations = file.header.operations.iter().enumerate();
-        let operations = operations.flat_map(|(place, operation)| operation.calls.iter().map(move |&c| (c, place)));
-        let (first_effects, effects) = effects(file);
-        let operations = operations.gather();
-        let mut reading = Self { file, calls: BTreeMap::new(), operations, first_effects, effects };
-        for (number, record) in file.records().iter().enumerate() {
-            if let Some((call, part)) = reading.part_of_call(record) {
-                let known = reading.calls.entry(call).or_default();
-                let place = match part {
-                    CallPart::Request => &mut known.request,
-                    CallPart::LostRequest => &mut known.lost_request,
-                    CallPart::Answer => &mut known.answer,
-                    CallPart::LostAnswer => &mut known.lost_answer,
-                    CallPart::GivenUp => &mut known.given_up,
-                };
-                place.get_or_insert(number);
-            }
+    pub(super) const fn new(file: &'a TraceFile<'a>) -> Self {
+        Self { file, calls: OnceCell::new(), operations: OnceCell::new(), effects: OnceCell::new() }
+    }
+
+    /// Returns the records of a call, or `None` if it has none.
+    pub(super) fn call(&self, call: u64) -> Option<TracedCall> {
+        let index = self.calls.get_or_init(|| {
+            sorted((0..self.file.len()).filter_map(|number| Some((self.call_of(self.record(number))?, number))))
+        });
+
+        let mut found: Option<TracedCall> = None;
+        for number in entries_of(index, call) {
+            let known = found.get_or_insert_default();
+            let place = match self.part_of_call(self.record(number))?.1 {
+                CallPart::Request => &mut known.request,
+                CallPart::LostRequest => &mut known.lost_request,
+                CallPart::Answer => &mut known.answer,
+                CallPart::LostAnswer => &mut known.lost_answer,
+                CallPart::GivenUp => &mut known.given_up,
+            };
+            place.get_or_insert(number);
         }
-        reading
+        found
+    }
+
+    /// Returns the head of the operation for which a client has made a call.
+    pub(super) fn operation_of(&self, call: u64) -> Option<Cow<'a, TraceOperation>> {
+        let operations = &self.file.header.operations;
+        let index = self.operations.get_or_init(|| {
+            let calls = operations.heads().map(|operation| operation.calls.clone()).zip(0..);
+            sorted(calls.flat_map(|(calls, place)| calls.into_iter().map(move |call| (call, place))))
+        });
+        entries_of(index, call).last().map(|place| operations.head(place))
     }
 
     pub(super) fn record(&self, number: usize) -> &'a Record {
@@ -123,7 +130,8 @@ impl<'a> TraceReading<'a> {
 
     /// The records that a record led to, in their order.
     pub(super) fn effects(&self, number: usize) -> &[usize] {
-        &self.effects[self.first_effects[number]..self.first_effects[number + 1]]
+        let (first, effects) = self.effects.get_or_init(|| effects(self.file));
+        &effects[first[number]..first[number + 1]]
     }
 
     /// The call that a record is part of.
@@ -140,7 +148,7 @@ impl<'a> TraceReading<'a> {
             Tag::Drop => {
                 // The label of a dropped request or answer names its call; that of a message between replicas does
                 // not.
-                let number = CallId::of_dropped(self.file.trace.label(record.label))?.number();
+                let number = CallId::of_dropped(self.file.whole_label(record))?.number();
                 let is_request = self.file.label(record).0 == "request";
                 Some((number, if is_request { CallPart::LostRequest } else { CallPart::LostAnswer }))
             }
@@ -187,44 +195,44 @@ impl<'a> TraceReading<'a> {
         }
     }
 
-    /// Returns all happenings in time order, causes before effects, and the flight of each message that ended.
-    pub(super) fn happenings(&self) -> (Vec<Happening>, Vec<Flight>) {
-        let mut happenings = self.unlinked();
-        let (mut of_record, mut of_sending) = (vec![None; self.file.len()], vec![None; self.file.len()]);
-        for (place, happening) in happenings.iter().enumerate() {
-            let of = if happening.is_sending { &mut of_sending } else { &mut of_record };
-            of[happening.record] = Some(place);
-        }
-        let mut flights = Vec::new();
-        for (place, happening) in happenings.iter_mut().enumerate() {
-            let cause = self.file.cause(happening.record).and_then(|cause| of_record[cause]);
-            let is_end = !happening.is_sending && self.message(happening.record).is_some();
-            let sent = of_sending[happening.record].or(cause).filter(|_| is_end);
-            flights.extend(sent.map(|from| Flight { from, to: place }));
-            happening.causes.extend(sent.or(cause));
-        }
-        (happenings, flights)
+    /// Returns the happenings of a window in time order, causes before effects. A causal path between two of them lies in the window
+    /// too, so no happens-before relation is lost.
+    pub(super) fn happenings(&self, window: Window) -> impl Iterator<Item = Happening> {
+        let around = |number: usize| {
+            let uncaused = if self.file.cause(number).is_none() { self.sending(number) } else { None };
+            let caused = self.effects(number).iter().filter_map(|&effect| self.sending(effect));
+            uncaused.into_iter().chain(self.happening(number)).chain(caused)
+        };
+        (0..self.file.len()).flat_map(around).filter(move |happening| window.contains(happening.at))
     }
 
-    /// Returns all happenings, with their causes not yet filled in.
-    fn unlinked(&self) -> Vec<Happening> {
-        let mut found = Vec::new();
-        for number in 0..self.file.len() {
-            let Some(lane) = self.lane(number) else { continue };
-            let new = |is_sending, lane, at| Happening { record: number, is_sending, lane, at, causes: Vec::new() };
-            found.push(((number, 1, number), new(false, lane, self.time(number))));
-            if let Some(message) = self.message(number) {
-                let sender = Lane::Node(message.from);
-                match message.cause {
-                    Some(cause) if self.lane(cause) == Some(sender) => {}
-                    // Sort the sending directly after its cause, which is on another lane.
-                    Some(cause) => found.push(((cause, 2, number), new(true, sender, message.sent))),
-                    None => found.push(((number, 0, number), new(true, sender, message.sent))),
-                }
-            }
-        }
-        found.arrange_by_key(|&(order, _)| order);
-        found.into_iter().map(|(_, happening)| happening).collect()
+    /// Returns the happening of a record, if it has a lane.
+    fn happening(&self, number: usize) -> Option<Happening> {
+        Some(Happening { record: number, is_sending: false, lane: self.lane(number)?, at: self.time(number) })
+    }
+
+    /// Returns the sending of the message that ended with a record, unless its cause is on the sender's lane.
+    fn sending(&self, number: usize) -> Option<Happening> {
+        let message = self.message(number)?;
+        let lane = Lane::Node(message.from);
+        let has_own_record = message.cause.is_some_and(|cause| self.lane(cause) == Some(lane));
+        (!has_own_record).then_some(Happening { record: number, is_sending: true, lane, at: message.sent })
+    }
+
+    /// Returns the happenings that this one causes directly, apart from the next one on its lane. Each has no other such cause.
+    pub(super) fn consequences(&self, happening: Happening) -> impl Iterator<Item = Happening> {
+        let (end, effects) = match happening {
+            Happening { is_sending: true, record, .. } => (self.happening(record), &[][..]),
+            Happening { record, .. } => (None, self.effects(record)),
+        };
+        end.into_iter().chain(effects.iter().filter_map(|&it| self.sending(it).or_else(|| self.happening(it))))
+    }
+
+    /// Returns the two ends of each message that was sent and has ended in a window, in the order of its sending.
+    pub(super) fn flights(&self, window: Window) -> impl Iterator<Item = [Happening; 2]> {
+        let is_end =
+            move |to: &Happening| !to.is_sending && window.contains(to.at) && self.message(to.record).is_some();
+        self.happenings(window).flat_map(move |from| self.consequences(from).filter(is_end).map(move |to| [from, to]))
     }
 
     /// Describes a happening in words.
@@ -249,7 +257,7 @@ enum CallPart {
 }
 
 /// Returns the effects of all records in one vector, and the offset of each record's effects in it.
-fn effects(file: &TraceFile) -> (Vec<usize>, Vec<usize>) {
+fn effects(file: &TraceFile<'_>) -> (Vec<usize>, Vec<usize>) {
     let mut first = vec![0; file.len() + 1];
     let causes = || (0..file.len()).filter_map(|number| Some((file.cause(number)?, number)));
     for (cause, _) in causes() {
@@ -258,10 +266,26 @@ fn effects(file: &TraceFile) -> (Vec<usize>, Vec<usize>) {
     for number in 0..file.len() {
         first[number + 1] += first[number];
     }
-    let (mut next, mut effects) = (first.clone(), vec![0; first[file.len()]]);
+
+    // Filling moves each offset to that of the next record, and the rotation moves it back.
+    let mut effects = vec![0; first[file.len()]];
     for (cause, number) in causes() {
-        effects[next[cause]] = number;
-        next[cause] += 1;
+        effects[first[cause]] = number;
+        first[cause] += 1;
     }
+    first.rotate_right(1);
+    first[0] = 0;
     (first, effects)
+}
+
+fn sorted(entries: impl Iterator<Item = (u64, usize)>) -> Vec<(u64, usize)> {
+    let mut index: Vec<_> = entries.collect();
+    index.sort_unstable();
+    index
+}
+
+/// Returns the values that a sorted index has for a call.
+fn entries_of(index: &[(u64, usize)], call: u64) -> impl Iterator<Item = usize> {
+    let first = index.partition_point(|entry| entry.0 < call);
+    index[first..].iter().take_while(move |entry| entry.0 == call).map(|entry| entry.1)
 }

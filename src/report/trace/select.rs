@@ -1,6 +1,7 @@
 //! Filters for the events of a trace.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::{self, Display};
 
 use partita_host::Tag;
 use partita_kernel::{Gather, Time};
@@ -30,43 +31,45 @@ pub struct Selection {
 
 impl Selection {
     /// Returns an error message if the selection names something that the trace lacks.
-    pub fn mistake(&self, file: &TraceFile) -> Option<String> {
+    pub fn mistake(&self, file: &TraceFile<'_>) -> Option<String> {
         let names: Vec<_> = file.nodes().into_iter().map(|node| file.name(node)).collect();
         let names = names.iter().map(AsRef::as_ref).gather();
         let nodes = self.nodes.iter().map(|name| unknown("node", name, &names));
         let kinds = self.kinds.iter().map(|name| unknown("kind of event", name, &kinds(file)));
         let reading = (!self.operations.is_empty()).then(|| TraceReading::new(file));
         let is_unknown = |id: &&String| reading.as_ref().is_none_or(|reading| reading.identify(id).is_none());
-        let operations =
-            self.operations.iter().filter(is_unknown).map(|name| unknown("operation", name, &operations(file)));
+        let operations = self.operations.iter().filter(is_unknown).map(|name| unknown_operation(name, file));
         nodes.chain(kinds).chain(operations).find_map(|mistake| mistake)
     }
 
     /// The selected events in words, one a line.
-    pub fn lines(&self, file: &TraceFile) -> String {
-        let reading = TraceReading::new(file);
-        let width = file.len().to_string().len();
-        let segments = self.matching_segments(file);
+    pub fn lines(&self, file: &TraceFile<'_>) -> impl Display {
+        fmt::from_fn(move |out| {
+            let reading = TraceReading::new(file);
+            let width = file.len().to_string().len();
+            let segments = self.matching_segments(file);
 
-        let mut lines = String::new();
-        for number in self.of(&reading) {
-            lines += &format!("{number:>width$}  {:<14} {}\n", reading.time(number), file.words(number));
-            lines.extend(segments.get(&number).map(|bytes| format!("{:width$}  {:<14} | {bytes}\n", "", "")));
-        }
-        lines
+            for number in self.of(&reading) {
+                writeln!(out, "{number:>width$}  {:<14} {}", reading.time(number), file.words(number))?;
+                if let Some(bytes) = segments.get(&number) {
+                    writeln!(out, "{:width$}  {:<14} | {bytes}", "", "")?;
+                }
+            }
+            Ok(())
+        })
     }
 
-    fn matching_segments(&self, file: &TraceFile) -> BTreeMap<usize, String> {
+    fn matching_segments(&self, file: &TraceFile<'_>) -> BTreeMap<usize, String> {
         self.text.as_ref().map(|text| payloads::search(&file.header.payloads, text.as_bytes())).unwrap_or_default()
     }
 
     /// The selected events by number.
-    pub(super) fn of(&self, reading: &TraceReading<'_>) -> Vec<usize> {
+    pub(super) fn of(&self, reading: &TraceReading<'_>) -> impl Iterator<Item = usize> {
         let file = reading.file;
         let window = Window { from: self.from, until: self.until };
         let of_operations = (!self.operations.is_empty()).then(|| self.records_of_operations(reading));
         let segments = self.matching_segments(file);
-        let is_wanted = |&number: &usize| {
+        let is_wanted = move |&number: &usize| {
             let record = reading.record(number);
             let fact = &record.fact;
             let named = |name: &String| {
@@ -86,29 +89,31 @@ impl Selection {
                     .as_ref()
                     .is_none_or(|text| segments.contains_key(&number) || file.words(number).contains(text))
         };
-        (0..file.len()).filter(is_wanted).collect()
+        (0..file.len()).filter(is_wanted)
     }
 
     fn records_of_operations<'a>(&self, reading: &TraceReading<'a>) -> BTreeSet<usize> {
         let records = |identified: Identified<'a>| match identified {
-            Identified::Operation(operation) | Identified::Call(.., Some(operation)) => reading.records_of(operation),
-            Identified::Call(call, None) => {
-                reading.calls.get(&call).into_iter().flat_map(|call| call.records()).gather()
+            Identified::Operation(operation) | Identified::Call(.., Some(operation)) => {
+                reading.records_of(&operation)
             }
+            Identified::Call(call, None) => reading.call(call).into_iter().flat_map(|call| call.records()).gather(),
         };
         self.operations.iter().filter_map(|id| reading.identify(id)).flat_map(records).gather()
     }
 }
 
-fn kinds(file: &TraceFile) -> BTreeSet<&str> {
-    let mut kinds: BTreeSet<&str> = file.records().iter().map(|record| file.label(record).0).gather();
+fn kinds<'a>(file: &'a TraceFile<'_>) -> BTreeSet<&'a str> {
+    let mut kinds = BTreeSet::new();
+    kinds.extend(file.records().iter().map(|record| file.label(record).0));
     kinds.remove("");
     kinds.extend(Tag::ALL.map(Tag::name));
     kinds
 }
 
-fn operations(file: &TraceFile) -> BTreeSet<&str> {
-    file.header.operations.iter().map(|operation| operation.id.as_str()).gather()
+fn unknown_operation(name: &str, file: &TraceFile<'_>) -> Option<String> {
+    let operations: Vec<_> = file.header.operations.heads().collect();
+    unknown("operation", name, &operations.iter().map(|operation| operation.id.as_str()).gather())
 }
 
 fn unknown(what: &str, name: &str, known: &BTreeSet<&str>) -> Option<String> {

@@ -8,7 +8,7 @@
 //! faults.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::fmt::{self, Write as _};
 
 use crate::visible;
 
@@ -18,48 +18,42 @@ use super::window::Window;
 
 /// Writes the trace for ShiViz's default parser. ShiViz requires each host's clock to start at 1, so clocks count
 /// only the events in the window.
-pub(super) fn write(file: &TraceFile, window: Window) -> String {
-    let reading = TraceReading::new(file);
-    let (happenings, _) = window.cut(reading.happenings());
-    let causes: Vec<_> = happenings.iter().map(|happening| (happening.lane, happening.causes.as_slice())).collect();
-
+pub(super) fn write(file: &TraceFile<'_>, window: Window, out: &mut fmt::Formatter<'_>) -> fmt::Result {
     // The format has no header, so the mark is an event of a host of its own.
-    let mark = |words| format!("The trace is {words}.\n(truncated) {{\"(truncated)\": 1}}\n");
-    let mut text = file.truncation().map(mark).unwrap_or_default();
-    for (happening, clock) in happenings.iter().zip(clocks(&causes)) {
-        let said = reading.words(happening);
+    if let Some(words) = file.truncation() {
+        writeln!(out, "The trace is {words}.\n(truncated) {{\"(truncated)\": 1}}")?;
+    }
+
+    let reading = TraceReading::new(file);
+    let mut of_lanes: BTreeMap<Lane, VectorClock> = BTreeMap::new();
+    // The clock of the cause of each happening that is still to come, such as the end of a message in flight.
+    let mut of_causes: BTreeMap<(usize, bool), VectorClock> = BTreeMap::new();
+    for happening in reading.happenings(window) {
+        let clock = of_lanes.entry(happening.lane).or_default();
+        for (lane, count) in of_causes.remove(&(happening.record, happening.is_sending)).unwrap_or_default() {
+            let known = clock.entry(lane).or_default();
+            *known = count.max(*known);
+        }
+        *clock.entry(happening.lane).or_default() += 1;
+        for next in reading.consequences(happening).filter(|next| window.contains(next.at)) {
+            of_causes.insert((next.record, next.is_sending), clock.clone());
+        }
+
+        let said = reading.words(&happening);
         let (said, own) = (said.split_whitespace().collect::<Vec<_>>().join(" "), host(file, happening.lane));
         let entries: Vec<_> =
             clock.iter().map(|(&lane, count)| format!("\"{}\": {count}", host(file, lane))).collect();
-        let _ = writeln!(text, "{} ({})\n{own} {{{}}}", visible(&said), happening.at, entries.join(", "));
+        writeln!(out, "{} ({})\n{own} {{{}}}", visible(&said), happening.at, entries.join(", "))?;
     }
-    text
+    Ok(())
 }
 
 /// For each lane, the number of its events that happened before an event, including that event itself.
-pub(super) type VectorClock = BTreeMap<Lane, u64>;
-
-/// Computes the vector clocks of events, each given by its lane and the indices of its causes.
-pub(super) fn clocks(events: &[(Lane, &[usize])]) -> Vec<VectorClock> {
-    let mut last: BTreeMap<Lane, usize> = BTreeMap::new();
-    let mut clocks: Vec<VectorClock> = Vec::with_capacity(events.len());
-    for (place, &(lane, causes)) in events.iter().enumerate() {
-        let mut clock = last.insert(lane, place).map(|before| clocks[before].clone()).unwrap_or_default();
-        for &cause in causes {
-            for (&other, &count) in &clocks[cause] {
-                let known = clock.entry(other).or_default();
-                *known = count.max(*known);
-            }
-        }
-        *clock.entry(lane).or_default() += 1;
-        clocks.push(clock);
-    }
-    clocks
-}
+type VectorClock = BTreeMap<Lane, u64>;
 
 /// Returns a lane's host name for ShiViz: one word that needs no escaping in JSON. Bytes other than letters, digits
 /// and `_-.` are percent-encoded, so distinct names stay distinct.
-fn host(file: &TraceFile, lane: Lane) -> String {
+fn host(file: &TraceFile<'_>, lane: Lane) -> String {
     let node = match lane {
         Lane::Node(node) => node,
         // No node's name begins with `+`, once it is escaped.

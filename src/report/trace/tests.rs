@@ -41,7 +41,7 @@ const SERVICES: [&str; 4] = [
 ];
 
 /// The trace of a storm over one of the services.
-fn storm(service: &str, seed: u64) -> TraceFile {
+fn storm(service: &str, seed: u64) -> TraceFile<'static> {
     named(&storm_run(service, seed))
 }
 
@@ -55,15 +55,15 @@ fn run(scenario: &Scenario, seed: u64) -> Run {
     scenario.run(RunOptions { seed, keep_trace: true }).expect("it runs")
 }
 
-fn named(run: &Run) -> TraceFile {
-    TraceFile::of("a scenario", run).expect("it was kept")
+fn named(run: &Run) -> TraceFile<'static> {
+    TraceFile::decode(trace_file("a scenario", run).expect("it was kept")).expect("a trace")
 }
 
 fn config(cases: u32) -> Config {
     Config { failure_persistence: None, cases, ..Config::default() }
 }
 
-fn some_storm() -> impl Strategy<Value = TraceFile> {
+fn some_storm() -> impl Strategy<Value = TraceFile<'static>> {
     (proptest::sample::select(&SERVICES[..]), any::<u64>()).prop_map(|(service, seed)| storm(service, seed))
 }
 
@@ -74,7 +74,7 @@ const BUNDLED: [&str; 3] = [
     include_str!("../../../scenarios/raft/duplicate-append.json"),
 ];
 
-fn some_bundled() -> impl Strategy<Value = TraceFile> {
+fn some_bundled() -> impl Strategy<Value = TraceFile<'static>> {
     (proptest::sample::select(&BUNDLED[..]), any::<u64>()).prop_map(|(text, seed)| {
         named(&run(&Scenario::parse("bundled", text.as_bytes(), &Registry::standard()).expect("a scenario"), seed))
     })

@@ -12,7 +12,7 @@ use super::reading::TraceReading;
 
 /// Describes the chain of causes of an event, the earliest first, with at most `depth` causes (0 for all). Returns
 /// `None` if there is no such event.
-pub fn why(file: &TraceFile, event: usize, depth: usize) -> Option<String> {
+pub fn why(file: &TraceFile<'_>, event: usize, depth: usize) -> Option<String> {
     file.records().get(event)?;
     let reading = TraceReading::new(file);
     let mut chain: Vec<_> = std::iter::successors(Some(event), |&number| file.cause(number)).collect();
@@ -46,14 +46,13 @@ fn asides(reading: &TraceReading<'_>, number: usize) -> Vec<String> {
     let mut asides = Vec::new();
     let record = reading.record(number);
     let call = reading.call_of(record);
-    if let Some(&place) = call.and_then(|call| reading.operations.get(&call)) {
-        let operation = &reading.file.header.operations[place];
+    if let Some(operation) = call.and_then(|call| reading.operation_of(call)) {
         let reason = operation.reason.as_ref().map_or(String::new(), |reason| format!(" ({reason})"));
         asides
             .push(format!("of the operation {}: {}, {}{reason}", operation.id, operation.request, operation.outcome));
     }
     if reading.tag(number) == Some(Tag::CallTimeout)
-        && let Some(call) = call.and_then(|call| reading.calls.get(&call))
+        && let Some(call) = call.and_then(|call| reading.call(call))
     {
         asides.push(match (call.request, call.lost_request, call.lost_answer) {
             (_, Some(lost), _) | (_, _, Some(lost)) => format!("event {lost}: {}", reading.file.words(lost)),

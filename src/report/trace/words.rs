@@ -5,7 +5,7 @@ use partita_kernel::Fact;
 
 use super::file::{TraceFile, TracedFault};
 
-impl TraceFile {
+impl TraceFile<'_> {
     /// Describes one event in words.
     pub(super) fn words(&self, number: usize) -> String {
         let Some(record) = self.records().get(number) else { return "nothing".to_owned() };

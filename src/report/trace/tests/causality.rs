@@ -6,7 +6,7 @@ use partita_host::Tag;
 
 /// Returns the records that happened before each record with a lane: its causes, the earlier records of its lane, and
 /// for a client's scheduled request that client's earlier records.
-fn ancestors(file: &TraceFile) -> BTreeMap<usize, BTreeSet<usize>> {
+fn ancestors(file: &TraceFile<'_>) -> BTreeMap<usize, BTreeSet<usize>> {
     let reading = TraceReading::new(file);
     let mut known: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
     let mut lanes: BTreeMap<Lane, Vec<usize>> = BTreeMap::new();
@@ -55,7 +55,7 @@ fn a_clock_is_below_another_exactly_if_its_event_happened_before() {
         let scenario = Scenario::read(&document, &Registry::standard()).expect("a scenario");
         let file = named(&run(&scenario, 3));
         let reading = TraceReading::new(&file);
-        let (happenings, _) = reading.happenings();
+        let happenings = Vec::from_iter(reading.happenings(Window::default()));
         let events = parsed(&TraceForm::Shiviz.write(&file));
         assert_eq!(events.len(), happenings.len());
         let ancestors = ancestors(&file);
@@ -93,15 +93,16 @@ proptest! {
 
     #[test]
     fn causes_come_before_what_they_lead_to(file in some_storm()) {
-        let (happenings, flights) = TraceReading::new(&file).happenings();
-        for (place, happening) in happenings.iter().enumerate() {
-            for &cause in &happening.causes {
-                prop_assert!(cause < place && happenings[cause].at <= happening.at);
+        let reading = TraceReading::new(&file);
+        let happenings = Vec::from_iter(reading.happenings(Window::default()));
+        let places = BTreeMap::from_iter(happenings.iter().map(|it| (it.record, it.is_sending)).zip(0..));
+        for (place, &cause) in happenings.iter().enumerate() {
+            for next in reading.consequences(cause) {
+                prop_assert!(place < places[&(next.record, next.is_sending)] && cause.at <= next.at);
             }
         }
-        let reading = TraceReading::new(&file);
         let ended = (0..file.len()).filter(|&number| reading.message(number).is_some()).count();
-        prop_assert_eq!(flights.len(), ended, "every message that ended has a way");
+        prop_assert_eq!(reading.flights(Window::default()).count(), ended, "every message that ended has a way");
     }
 }
 
@@ -109,12 +110,12 @@ proptest! {
 #[test]
 fn the_clocks_of_a_part_count_the_part_and_keep_the_order() {
     let file = storm(SERVICES[2], 4);
-    let (happenings, _) = TraceReading::new(&file).happenings();
+    let happenings = Vec::from_iter(TraceReading::new(&file).happenings(Window::default()));
     let (from, until) = (Time::from_nanos(300_000_000), Time::from_nanos(800_000_000));
     let whole = parsed(&TraceForm::Shiviz.write(&file));
     let within = happenings.iter().zip(&whole).filter(|(it, _)| from <= it.at && it.at < until);
     let whole: Vec<_> = within.map(|(_, (host, clock))| (host, clock)).collect();
-    let part = parsed(&TraceForm::Shiviz.write_between(&file, from, Some(until)));
+    let part = parsed(&TraceForm::Shiviz.text_between(&file, from, Some(until)).to_string());
     assert!(part.len() > 100 && part.iter().map(|(host, _)| host).eq(whole.iter().map(|(host, _)| *host)));
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     for (place, (host, clock)) in part.iter().enumerate() {

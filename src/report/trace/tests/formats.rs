@@ -25,8 +25,8 @@ fn thread(event: &Value) -> (u64, u64) {
     (event["pid"].as_u64().expect("a process"), event["tid"].as_u64().expect("a thread"))
 }
 
-fn check_chrome(file: &TraceFile, (from, until): Part) {
-    let document = json(&TraceForm::Chrome.write_between(file, from, until));
+fn check_chrome(file: &TraceFile<'_>, (from, until): Part) {
+    let document = json(&TraceForm::Chrome.text_between(file, from, until).to_string());
     let events = document["traceEvents"].as_array().expect("events");
     let of = |phase: &'static str| events.iter().filter(move |event| event["ph"] == phase);
     // Every event belongs to a named process and thread.
@@ -79,7 +79,7 @@ type Slice = (u64, bool);
 
 /// Checks the slices to which Perfetto binds the arrows: at each end, the open slice that began last. Perfetto sorts
 /// events by time and then longer slices first; slices without a length keep their file order.
-fn check_arrows(file: &TraceFile, events: &[Value], (from, until): Part) {
+fn check_arrows(file: &TraceFile<'_>, events: &[Value], (from, until): Part) {
     let nanoseconds = |value: &Value| (number(value) * 1e3).round() as u64;
     let of = |event: &&Value| matches!(text(&event["ph"]), "X" | "s" | "f");
     let mut sorted: Vec<_> = events.iter().filter(of).collect();
@@ -105,9 +105,9 @@ fn check_arrows(file: &TraceFile, events: &[Value], (from, until): Part) {
             arrows.entry(event["id"].as_u64().expect("an id")).or_default().push(slice);
         }
     }
-    let (happenings, flights) = Window { from, until }.cut(TraceReading::new(file).happenings());
-    let slice = |place: usize| (happenings[place].record as u64, happenings[place].is_sending);
-    let meant: Vec<_> = flights.iter().map(|flight| vec![slice(flight.from), slice(flight.to)]).collect();
+    let mut flights = Vec::from_iter(TraceReading::new(file).flights(Window { from, until }));
+    flights.sort_by_key(|[_, to]| to.record);
+    let meant: Vec<_> = flights.iter().map(|ends| ends.map(|end| (end.record as u64, end.is_sending))).collect();
     assert_eq!(arrows.into_values().collect::<Vec<_>>(), meant);
 }
 
@@ -121,8 +121,8 @@ const SPANS: [(u64, &[&str]); 5] = [
     (1, &[]),
 ];
 
-fn check_otlp(file: &TraceFile, (from, until): Part) {
-    let document = json(&TraceForm::Otlp.write_between(file, from, until));
+fn check_otlp(file: &TraceFile<'_>, (from, until): Part) {
+    let document = json(&TraceForm::Otlp.text_between(file, from, until).to_string());
     let resources = document["resourceSpans"].as_array().expect("resources");
     let spans: Vec<_> =
         resources.iter().flat_map(|resource| resource["scopeSpans"][0]["spans"].as_array().expect("spans")).collect();
@@ -163,8 +163,8 @@ fn check_otlp(file: &TraceFile, (from, until): Part) {
     }
 }
 
-fn check_dot(file: &TraceFile, (from, until): Part) {
-    let graph = TraceForm::Dot.write_between(file, from, until);
+fn check_dot(file: &TraceFile<'_>, (from, until): Part) {
+    let graph = TraceForm::Dot.text_between(file, from, until).to_string();
     let mut known = BTreeSet::new();
     let mut depth = 0;
     for line in graph.lines() {
@@ -200,7 +200,7 @@ fn check_dot(file: &TraceFile, (from, until): Part) {
     assert_eq!((depth, known.len()), (0, file.nodes().len()));
 }
 
-fn check_jsonl(file: &TraceFile) {
+fn check_jsonl(file: &TraceFile<'_>) {
     let lines = TraceForm::Jsonl.write(file);
     assert_eq!(lines.lines().count(), file.len() + 1);
     for (number, line) in lines.lines().skip(1).enumerate() {
@@ -211,12 +211,12 @@ fn check_jsonl(file: &TraceFile) {
     }
 }
 
-pub fn check_all(file: &TraceFile) {
+pub fn check_all(file: &TraceFile<'_>) {
     check_part(file, (Time::ZERO, None));
     check_jsonl(file);
 }
 
-fn check_part(file: &TraceFile, part: Part) {
+fn check_part(file: &TraceFile<'_>, part: Part) {
     check_chrome(file, part);
     check_otlp(file, part);
     check_dot(file, part);
@@ -258,8 +258,17 @@ fn a_clock_that_goes_back_says_by_how_much() {
     let changes: Vec<_> = changes.map(|event| (event["number"].as_i64(), text(&event["unit"]).to_owned())).collect();
     let expected = [(-3_000_000_000, "ns"), (-20_000_000, "ppb"), (20_000_000, "ppb")];
     assert_eq!(changes, expected.map(|(by, unit)| (Some(by), unit.to_owned())));
-    let words = Selection::default().lines(&file);
+    let words = Selection::default().lines(&file).to_string();
     assert!(words.contains("the clock of store-0 changes by a step of -3000000000 ns"));
+}
+
+#[test]
+fn a_run_exports_what_its_stored_trace_converts_to() {
+    let run = storm_run(SERVICES[3], 2);
+    let (view, stored) = (TraceFile::of("a scenario", &run).expect("it was kept"), named(&run));
+    for form in TraceForm::ALL {
+        assert!(form.write(&view) == form.write(&stored), "{form:?}");
+    }
 }
 
 #[test]
@@ -270,6 +279,7 @@ fn a_trace_without_names_has_numbers_and_is_sound() {
     assert!(
         Selection::default()
             .lines(&file)
+            .to_string()
             .lines()
             .any(|line| line.contains("node-0 gets a request from node-3 (call 0)"))
     );

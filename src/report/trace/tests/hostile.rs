@@ -1,12 +1,13 @@
 //! Tests of names that contain the special characters of the formats.
 
 use super::*;
+use crate::trace::operations::Operations;
 use crate::trace::reading::{Lane, TraceReading};
 
 /// Markup, quotes, escapes, white space, ShiViz's own syntax, and two names that would collide if truncated.
 const NAMES: [&str; 5] = ["</script><b>\"", "a b {\"x\": 1}\nhost {}", "\\N\\\"\u{0}\u{7f}", "é%20\t", "é%20\u{20}"];
 
-fn renamed() -> TraceFile {
+fn renamed() -> TraceFile<'static> {
     let mut file = storm(SERVICES[0], 5);
     file.header.nodes = NAMES.map(str::to_owned).to_vec();
     file.header.scenario = "say \"hi\" }\n\\".to_owned();
@@ -15,7 +16,8 @@ fn renamed() -> TraceFile {
     for fault in &mut file.header.faults {
         fault.id = format!("{}\n{}", NAMES[0], fault.id);
     }
-    for operation in &mut file.header.operations {
+    let Operations::Stored(operations) = &mut file.header.operations else { panic!("the trace was stored") };
+    for operation in operations {
         operation.id = format!("{}-{}", NAMES[1], operation.id);
         operation.reason = Some(NAMES[2].to_owned());
     }
@@ -41,7 +43,7 @@ fn formats_stay_sound_whatever_things_are_called() {
 fn hosts_of_shiviz_stay_apart_and_one_word() {
     let file = renamed();
     let log = TraceForm::Shiviz.write(&file);
-    let (happenings, _) = TraceReading::new(&file).happenings();
+    let happenings = Vec::from_iter(TraceReading::new(&file).happenings(Window::default()));
     assert_eq!(log.lines().count(), 2 * happenings.len(), "no name breaks a line");
     assert!(!log.contains(|c: char| c.is_control() && c != '\n'), "control characters are escaped");
     let mut hosts: BTreeMap<Lane, BTreeSet<&str>> = BTreeMap::new();

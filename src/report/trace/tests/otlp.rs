@@ -15,7 +15,7 @@ fn spans_of_file(file: &Value) -> Vec<Value> {
     let scenario = Scenario::parse("spans", file.to_string().as_bytes(), &Registry::standard());
     let file = named(&run(&scenario.unwrap_or_else(|problems| panic!("{problems}")), 1));
     let document: Value =
-        serde_json::from_str(&TraceForm::Otlp.write_between(&file, Time::ZERO, None)).expect("JSON");
+        serde_json::from_str(&TraceForm::Otlp.text_between(&file, Time::ZERO, None).to_string()).expect("JSON");
     let resources = document["resourceSpans"].as_array().expect("resources");
     resources
         .iter()

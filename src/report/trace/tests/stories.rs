@@ -44,9 +44,9 @@ fn a_timeout_tells_what_became_of_its_call() {
     assert!(text.contains("the fault split (partition) was active"), "{text}");
 }
 
-fn selected(file: &TraceFile, selection: &Selection) -> Vec<String> {
+fn selected(file: &TraceFile<'_>, selection: &Selection) -> Vec<String> {
     assert_eq!(selection.mistake(file), None);
-    selection.lines(file).lines().map(str::to_owned).collect()
+    selection.lines(file).to_string().lines().map(str::to_owned).collect()
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn selections_narrow_down() {
     let late = Selection { from: until, ..Selection::default() };
     let parts: Vec<_> = [early, middle, late].iter().flat_map(|part| selected(&file, part)).collect();
     assert_eq!(parts, all, "three windows side by side show everything once");
-    let jsonl = Selection { nodes: named(&["store-2"]), ..Selection::default() }.jsonl(&file);
+    let jsonl = Selection { nodes: named(&["store-2"]), ..Selection::default() }.jsonl(&file).to_string();
     assert_eq!(jsonl.lines().count(), 1 + of_node.len());
 }
 
@@ -100,7 +100,8 @@ fn an_operation_has_the_legs_of_its_protocol() {
     let scenario = Scenario::read(&quiet.expect("pointers"), &Registry::standard()).expect("a scenario");
     let file = named(&run(&scenario, 1));
     let reading = TraceReading::new(&file);
-    for operation in &file.header.operations {
+    for operation in file.header.operations.iter() {
+        let operation = &*operation;
         let legs = reading.legs(operation);
         let of = |kind| legs.iter().filter(move |leg| leg.kind == kind);
         assert_eq!((of(LegKind::Call).count(), of(LegKind::Serve).count()), (1, 1), "{operation:?}");
