@@ -8,7 +8,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 
 use partita_check::{Verdict, counted};
-use partita_explore::{CorpusEntry, Summary, Sweep, merge};
+use partita_explore::{CorpusEntry, Rows, Summary, Sweep, merge};
 use partita_kernel::{Gather, NotText, decode};
 use partita_report::{Replayed, corpus_document, corpus_story};
 use partita_scenario::{Registry, RunError, RunOptions};
@@ -17,9 +17,7 @@ use super::destinations::Destination;
 use super::ending::{INTERRUPTED, cancelled, interrupted, pause};
 use super::files::Chosen;
 use super::lock::{Attempt, Lock};
-use super::many::by_point;
 use super::output::{CommandError, CommandResult, Output, OutputFormat};
-use super::rows::Rows;
 use super::timed::quietly;
 use super::{inputs, writing};
 
@@ -122,13 +120,13 @@ pub(super) fn add_failures(
     output: &mut Output<'_>,
 ) -> Result<(), CommandError> {
     let mut entries = Vec::new();
-    for (point, rows) in sweep.points.iter().zip(by_point(rows, sweep.points.len())) {
-        let of_point = || rows.iter().copied();
+    for (number, point) in sweep.points.iter().enumerate() {
+        let of_point = || rows.of_point(number, sweep.seeds_per_point());
         // The confidence level is arbitrary: it affects only intervals, and failure groups have none.
         for group in Summary::of(of_point(), 0.95).failures {
             if group.failure.class != Verdict::Inconclusive.name() {
                 let lowest = of_point().find(|row| row.seed == group.lowest_seed);
-                entries.extend(lowest.map(|row| CorpusEntry::of_row(name, &point.scenario, row)));
+                entries.extend(lowest.map(|row| CorpusEntry::of_row(name, &point.scenario, &row)));
             }
         }
     }

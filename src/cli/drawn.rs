@@ -6,15 +6,13 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use partita_check::counted;
-use partita_explore::{Measure, Row, figure_columns, over_time, pooled};
+use partita_explore::{Measure, Row, Rows, figure_columns, over_time, pooled};
 use partita_kernel::Span;
 use partita_report::{Plot, PointSummary, Study, SummarySubject, SweepPage, sweep_page};
 use partita_scenario::{closest, duration};
 
 use super::journal::JournalHeader;
-use super::many::by_point;
 use super::output::CommandError;
-use super::rows::Rows;
 use super::{protection, writing};
 
 /// Returns the plots that a sweep's runs support. `scenario` is the resolved scenario of one point.
@@ -27,8 +25,7 @@ pub(super) fn drawn(
     scenario: &Value,
 ) -> Vec<Plot> {
     let missing_runs = note_on_missing_runs(header, rows, is_finished);
-    let rows = by_point(rows, points.len());
-    let of = |point: usize| rows[point].iter().copied();
+    let of = |point: usize| rows.of_point(point, header.seeds_per_point());
     let latencies: Vec<_> = (0..points.len()).map(|point| pooled(of(point))).collect();
     let bucket = header.detail.bucket_ns.map(Span::from_nanos);
     let moments = |point| bucket.map_or_else(Vec::new, |width| over_time(of(point), width, confidence));
@@ -53,7 +50,7 @@ pub(super) fn drawn(
     let mut plots = study.standard_plots();
     plots.retain(|plot| !(header.only_measures && plot.name.starts_with("holding")));
     for column in &header.plotted {
-        let values = (0..points.len()).map(|point| of(point).filter_map(|row| number(row, column)).collect());
+        let values = (0..points.len()).map(|point| of(point).filter_map(|row| number(&row, column)).collect());
         plots.extend(study.plots_of_figure(column, values.collect()));
     }
 
@@ -91,9 +88,9 @@ pub(super) fn file_names(plot: &str) -> [String; 2] {
 
 /// Returns a message if no run has one of these figures.
 pub(super) fn unknown_figure(columns: &[String], rows: &Rows) -> Option<String> {
-    let known = figure_columns(rows.values());
-    let unknown = columns.iter().find(|column| !known.contains(&column.as_str()))?;
-    let advice = closest(unknown, known)
+    let known = figure_columns(rows.iter());
+    let unknown = columns.iter().find(|column| !known.contains(column))?;
+    let advice = closest(unknown, known.iter().map(String::as_str))
         .map_or("figures.csv lists the figures".to_owned(), |near| format!("did you mean {near}?"));
     Some(format!("no run has the figure {unknown}; {advice}"))
 }
@@ -134,8 +131,8 @@ pub(super) fn check(flag: &str, folder: &Path, names: impl Iterator<Item = Strin
 pub(super) fn earlier_figures(folder: &Path, rows: &Rows) -> Option<Vec<String>> {
     let has = |name: &str| is_ours(&folder.join(name));
     possible_names(&[]).any(|name| has(&name)).then(|| {
-        let is_plotted = |column: &&str| figure_names(column).iter().any(|name| has(name));
-        figure_columns(rows.values()).into_iter().filter(is_plotted).map(str::to_owned).collect()
+        let is_plotted = |column: &String| figure_names(column).iter().any(|name| has(name));
+        figure_columns(rows.iter()).into_iter().filter(is_plotted).collect()
     })
 }
 

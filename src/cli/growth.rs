@@ -1,13 +1,13 @@
 //! A sweep that gains seeds or points keeps the runs that it has.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use partita_explore::{GridPoint, Row, Sweep};
+use partita_explore::{GridPoint, Row, Rows, Sweep};
 use partita_kernel::stable_hash_str;
 use partita_scenario::REVISION;
 
 use super::journal::JournalHeader;
-use super::rows::Rows;
 
 /// Returns the hash of the resolved scenarios of some points.
 pub(super) fn scenario_hash<'a>(points: impl Iterator<Item = &'a GridPoint>) -> String {
@@ -43,7 +43,7 @@ pub(super) fn carried_over(
         let (point, is_rechecked) = (places[row.point], sweep.is_rechecked(row.seed));
         let index = point as u64 * (header.seeds.1 - header.seeds.0) + (row.seed - header.seeds.0);
         // Drop a run that now needs a determinism recheck and has had none, so that it is run again.
-        (row.is_rechecked || !is_rechecked).then_some((index, Row { index, point, is_rechecked, ..row }))
+        (row.is_rechecked || !is_rechecked).then_some(Row { index, point, is_rechecked, ..row })
     };
-    Some(rows.into_values().filter_map(moved).collect())
+    Some(rows.iter().map(Arc::unwrap_or_clone).filter_map(moved).collect())
 }

@@ -1,20 +1,19 @@
 //! The rows of a sweep on disk, each written when its run ends, so that an interruption loses no finished run.
 
 use std::collections::BTreeSet;
-use std::fs::{self, File, OpenOptions};
-use std::io::Write;
+use std::fs::{File, OpenOptions};
+use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use partita_explore::{Detail, Row};
+use partita_explore::{Detail, Row, Rows};
 use partita_kernel::Span;
 use partita_scenario::{Covered, SIMULATION_REVISION};
 
 use super::layout::{Layout, PARTIAL_ROWS, ROWS};
 use super::output::CommandError;
-use super::rows::Rows;
 use super::writing;
 
 /// The first line of a journal. It identifies the sweep, so that rows of different sweeps are never mixed.
@@ -125,7 +124,7 @@ impl JournalHeader {
         if dimensions.is_empty() { "none".to_owned() } else { dimensions.join(" ") }
     }
 
-    fn seeds_per_point(&self) -> u64 {
+    pub(super) fn seeds_per_point(&self) -> u64 {
         self.seeds.1.saturating_sub(self.seeds.0)
     }
 
@@ -216,7 +215,7 @@ impl Journal {
     ) -> Result<(Self, Rows), CommandError> {
         let mut header = header.clone();
         let rows = match read(folder)? {
-            None => Rows::new(),
+            None => Rows::default(),
             Some(_) if !resume => {
                 let says = format!(
                     "error: {} already holds a sweep: continue or extend it with --resume, or choose another folder",
@@ -253,7 +252,7 @@ impl Journal {
 
         let path = folder.join(PARTIAL_ROWS);
         // Rewriting the file removes any line that an interruption cut short.
-        writing::write(&path, lines(&header, &rows).as_bytes())?;
+        writing::write_with(&path, |out| write_lines(&header, &rows, out))?;
         let opened = OpenOptions::new().append(true).open(&path);
         let file = opened.map_err(|error| CommandError::io("write", &path, &error))?;
         Ok((Self { folder: folder.to_owned(), header, file }, rows))
@@ -273,7 +272,7 @@ impl Journal {
 
     /// Ends the journal of a shard, which has no tables: writes its rows in their order under the final name.
     pub(super) fn finish(self, rows: &Rows) -> Result<(), CommandError> {
-        writing::write(&self.folder.join(ROWS), lines(&self.header, rows).as_bytes())?;
+        writing::write_with(&self.folder.join(ROWS), |out| write_lines(&self.header, rows, out))?;
         writing::remove(&self.folder.join(PARTIAL_ROWS))
     }
 }
@@ -292,13 +291,14 @@ pub(super) fn is_there(folder: &Path) -> bool {
 pub(super) fn read(folder: &Path) -> Result<Option<StoredJournal>, CommandError> {
     let paths = [PARTIAL_ROWS, ROWS].map(|name| folder.join(name));
     let Some(path) = paths.iter().find(|path| path.exists()) else { return Ok(None) };
-    let bytes = fs::read(path).map_err(|error| CommandError::io("read", path, &error))?;
+    let unreadable = |error| CommandError::io("read", path, &error);
+    let file = BufReader::new(File::open(path).map_err(unreadable)?);
     let wrong = |number: usize, says: &dyn std::fmt::Display| {
         CommandError::usage(format!("error: {}:{number}: this is not a row of a sweep: {says}", path.display()))
     };
-    let mut lines = bytes.split(|&byte| byte == b'\n').zip(1..).filter(|(line, _)| !line.is_empty()).peekable();
+    let mut lines = file.split(b'\n').zip(1..).filter(|(line, _)| !line.as_ref().is_ok_and(Vec::is_empty)).peekable();
     let Some((first, number)) = lines.next() else { return Ok(None) };
-    let first: Value = serde_json::from_slice(first).map_err(|error| wrong(number, &error))?;
+    let first: Value = serde_json::from_slice(&first.map_err(unreadable)?).map_err(|error| wrong(number, &error))?;
     if first["version"] != JournalHeader::VERSION && first["partita"].is_string() {
         let says = format!(
             "error: {} was written by another version of Partita ({}), in a format that this version cannot read",
@@ -308,12 +308,10 @@ pub(super) fn read(folder: &Path) -> Result<Option<StoredJournal>, CommandError>
         return Err(CommandError::usage(says));
     }
     let header: JournalHeader = serde_json::from_value(first).map_err(|error| wrong(number, &error))?;
-    let mut rows = Rows::new();
+    let mut rows = Rows::default();
     while let Some((line, number)) = lines.next() {
-        match serde_json::from_slice::<Row>(line) {
-            Ok(row) if header.has(&row) => {
-                rows.insert(row.index, row);
-            }
+        match serde_json::from_slice::<Row>(&line.map_err(unreadable)?) {
+            Ok(row) if header.has(&row) => rows.insert(row),
             Ok(row) => {
                 let Row { index, point, seed, .. } = row;
                 let says = format!("index {index}, point {point} and seed {seed} are inconsistent");
@@ -327,10 +325,17 @@ pub(super) fn read(folder: &Path) -> Result<Option<StoredJournal>, CommandError>
     Ok(Some((header, rows)))
 }
 
-/// Returns the content of a journal.
-pub(super) fn lines(header: &JournalHeader, rows: &Rows) -> String {
-    let of_rows = rows.values().map(|row| json(row) + "\n");
-    std::iter::once(json(header) + "\n").chain(of_rows).collect()
+/// Returns the rows of some journals together.
+pub(super) fn merged(journals: Vec<StoredJournal>) -> Rows {
+    let mut all = Rows::default();
+    journals.into_iter().for_each(|(_, rows)| all.extend(rows.iter()));
+    all
+}
+
+/// Writes the content of a journal.
+pub(super) fn write_lines(header: &JournalHeader, rows: &Rows, out: &mut dyn Write) -> io::Result<()> {
+    writeln!(out, "{}", json(header))?;
+    rows.iter().try_for_each(|row| writeln!(out, "{}", json(&*row)))
 }
 
 fn json(value: &impl Serialize) -> String {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
-use std::ops::{ControlFlow, Range};
+use std::ops::{ControlFlow, Deref, Range};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -10,22 +10,14 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use partita_explore::endless_code::note_refutation;
-use partita_explore::{Discord, Measure, Row, Sweep, SweepError};
+use partita_explore::{Discord, Measure, Row, Rows, Sweep, SweepError};
 use partita_report::{omissions_sentence, shell_word, starvation_sentence};
 use partita_scenario::Scenario;
 
 use super::ending::interrupted;
 use super::nondeterminism::{self, DivergentRuns};
 use super::output::{CommandError, CommandResult, Output, OutputFormat};
-use super::rows::Rows;
 use super::timed::quietly;
-
-/// Returns the rows of each of the first `points` points.
-pub(super) fn by_point(rows: &Rows, points: usize) -> Vec<Vec<&Row>> {
-    let mut of_points = vec![Vec::new(); points];
-    rows.values().filter(|row| row.point < points).for_each(|row| of_points[row.point].push(row));
-    of_points
-}
 
 /// The option `--jobs`.
 #[derive(Args, Clone)]
@@ -134,8 +126,8 @@ pub(super) fn stopped(
 }
 
 /// Warns if runs hold although a check left something out, with the command that shows the first. `origin` is as for [`stopped`].
-pub(super) fn warn_of_omissions<'r>(
-    rows: impl Iterator<Item = &'r Row> + Clone,
+pub(super) fn warn_of_omissions(
+    rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone,
     origin: impl Fn(usize) -> (String, Vec<String>),
     output: &mut Output<'_>,
 ) {
@@ -153,7 +145,7 @@ pub(super) fn warn_of_omissions<'r>(
 
 /// Warns if the faults of most runs left nothing running.
 pub(super) fn warn_of_starvation(rows: &Rows, output: &mut Output<'_>) {
-    let starved = rows.values().filter(|row| row.measure(Row::STARVED) != Measure::Nothing).count();
+    let starved = rows.iter().filter(|row| row.measure(Row::STARVED) != Measure::Nothing).count();
     if let Some(sentence) = starvation_sentence(starved as u64, rows.len() as u64) {
         output.hint(&format!("warning: {sentence}; `{} hunt` lets faults alternate with progress", output.program));
     }
@@ -183,7 +175,7 @@ pub(super) fn bounded(sweep: &Sweep) -> Result<(), CommandError> {
 
 /// Returns the exit code of a completed batch, which is that of its worst verdict.
 pub(super) fn exit_code(rows: &Rows) -> u8 {
-    let any = |verdict: &str| rows.values().any(|row| row.verdict == verdict);
+    let any = |verdict: &str| rows.iter().any(|row| row.verdict == verdict);
     if any("refuted") {
         1
     } else if any("inconclusive") || rows.is_empty() {

@@ -49,7 +49,6 @@ mod rates;
 mod repair;
 mod resolved;
 mod results_folder;
-mod rows;
 mod run;
 mod schema;
 mod series;

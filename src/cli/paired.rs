@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range, RangeInclusive};
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use clap::Args;
@@ -10,7 +11,7 @@ use serde_json::{Map, Value, json};
 
 use partita_advice::remedies::{Price, price_of};
 use partita_check::{by_number, counted};
-use partita_explore::{Failure, Paired, Row, Sweep};
+use partita_explore::{Failure, Paired, Row, Rows, Sweep};
 use partita_report::{
     Pair, Runs, add_price, paired_changed, paired_document, paired_table, point_name, price_words, results, wrap,
 };
@@ -22,7 +23,6 @@ use super::layout::{COMPARED_RUNS, COMPARISON, DIFFERENCES, Layout};
 use super::many::{self, Effort};
 use super::output::{CommandError, CommandResult, Output, OutputFormat};
 use super::results_folder::{ResultsFolder, Staging};
-use super::rows::Rows;
 use super::{files, grid, memory};
 
 /// Two scenarios as the command line names them.
@@ -126,9 +126,9 @@ pub(super) fn paired(
         let says = format!("error: {} already holds a comparison: choose another folder", folder.path.display());
         return Err(CommandError::usage(says));
     }
-    let (mut rows, progress) = (Rows::new(), many::progress(sweep.len()));
+    let (mut rows, progress) = (Rows::default(), many::progress(sweep.len()));
     let ended = many::make(&sweep, effort.jobs(), &BTreeSet::new(), &progress, |row| {
-        rows.insert(row.index, row);
+        rows.insert(row);
         ControlFlow::Continue(())
     })?;
     progress.finish_and_clear();
@@ -139,9 +139,10 @@ pub(super) fn paired(
         return many::stopped(error, origin, format, output);
     }
     let per_point = seeds.end - seeds.start;
-    let of = |point: u64| rows.range(point * per_point..(point + 1) * per_point).map(|(_, row)| row);
-    let pair_up =
-        |(values, place): (_, u64)| (values, Paired::of(of(2 * place), of(2 * place + 1), effort.confidence));
+    let pair_up = |(values, place): (_, usize)| {
+        let [one, other] = [0, 1].map(|side| Vec::from_iter(rows.of_point(2 * place + side, per_point)));
+        (values, Paired::of(one.iter().map(Arc::as_ref), other.iter().map(Arc::as_ref), effort.confidence))
+    };
     let points: Vec<PairedPoint> = combinations.iter().cloned().zip(0..).map(pair_up).collect();
     if ended.is_interrupted {
         let done = points.iter().map(|(_, paired)| paired.seeds).min().unwrap_or(0);
@@ -174,7 +175,7 @@ pub(super) fn paired(
             print_price(price.as_ref(), output);
         }
     }
-    many::warn_of_omissions(rows.values(), origin, output);
+    many::warn_of_omissions(rows.iter(), origin, output);
     warnings(&bases, &rows, per_point).iter().for_each(|warning| output.hint(&format!("warning: {warning}")));
     Ok(if interrupted().load(Ordering::Relaxed) { INTERRUPTED } else { many::exit_code(&rows) })
 }
@@ -188,9 +189,10 @@ fn warnings([one, other]: &[Scenario; 2], rows: &Rows, per_point: u64) -> Vec<St
     if one.resolved["hypothesis"] != other.resolved["hypothesis"] {
         warnings.push("A and B have different hypotheses, so their verdicts answer different questions".to_owned());
     }
-    let of_side = |side: usize| rows.values().filter(move |row| row.point % 2 == side);
+    let of_side = |side: usize| rows.iter().filter(move |row| row.point % 2 == side);
     for (side, letter) in ["A", "B"].into_iter().enumerate() {
-        let has_ended_early = |row: &&Row| row.failure.as_ref().is_some_and(|it| OF_EARLY_END.contains(&&*it.check));
+        let has_ended_early =
+            |row: &Arc<Row>| row.failure.as_ref().is_some_and(|it| OF_EARLY_END.contains(&&*it.check));
         let (early, all) = (of_side(side).filter(has_ended_early).count(), counted(of_side(side).count(), "run"));
         if early > 0 {
             warnings
@@ -198,7 +200,7 @@ fn warnings([one, other]: &[Scenario; 2], rows: &Rows, per_point: u64) -> Vec<St
         }
     }
     let differing: Vec<_> = of_side(0)
-        .filter_map(|a| Some((a.seed, refutation(a)?, refutation(rows.get(&(a.index + per_point))?)?)))
+        .filter_map(|a| Some((a.seed, refutation(&a)?, refutation(&*rows.get(a.index + per_point)?)?)))
         .filter(|(_, a, b)| a.name() != b.name())
         .collect();
     if let Some((seed, a, b)) = differing.first() {
@@ -212,8 +214,8 @@ fn warnings([one, other]: &[Scenario; 2], rows: &Rows, per_point: u64) -> Vec<St
     warnings
 }
 
-fn refutation(row: &Row) -> Option<&Failure> {
-    row.failure.as_ref().filter(|_| row.class.is_some())
+fn refutation(row: &Row) -> Option<Failure> {
+    row.class.as_ref().and(row.failure.clone())
 }
 
 /// Returns some changes and those of a point, as `/pointer=JSON`.
@@ -256,6 +258,6 @@ fn stage_tables(
     };
     let values: Vec<Vec<String>> =
         points.iter().flat_map(|(values, _)| [of_side(values, "A"), of_side(values, "B")]).collect();
-    let (name, listed) = (pair.names.join(" against "), rows.values().collect::<Vec<_>>());
-    staging.write(COMPARED_RUNS, results(Runs::new(&name, &varied, &values, &listed), pair.confidence))
+    let name = pair.names.join(" against ");
+    staging.write_with(COMPARED_RUNS, |out| results(Runs::new(&name, &varied, &values, rows), pair.confidence, out))
 }

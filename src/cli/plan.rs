@@ -7,13 +7,12 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use partita_explore::{GridPoint, Shard, Sweep};
+use partita_explore::{GridPoint, Rows, Shard, Sweep};
 use partita_scenario::Registry;
 
 use super::journal::{self, JournalHeader, StoredJournal};
 use super::layout::{self, Layout, MANIFEST, PARTIAL_ROWS, PLAN, ROWS, SHARDS};
 use super::output::{CommandError, Output};
-use super::rows::Rows;
 use super::{backups, files, inputs, lock, resolved, writing};
 
 /// The file of a shard in which two runs of one seed differed.
@@ -117,7 +116,7 @@ impl SweepPlan {
 
     /// Returns the rows that the shards have made so far.
     pub(super) fn rows(&self) -> Result<Rows, CommandError> {
-        Ok(self.shard_journals()?.into_iter().flat_map(|(_, rows)| rows).collect())
+        Ok(journal::merged(self.shard_journals()?))
     }
 
     /// Returns the journals of the shards that have begun.

@@ -10,7 +10,7 @@ use serde_json::json;
 use partita_check::{Verdict, counted};
 use partita_explore::endless_code::note_refutation;
 use partita_explore::origin::checksum;
-use partita_explore::{Detail, Row, check_determinism};
+use partita_explore::{Detail, Row, Rows, check_determinism};
 use partita_kernel::Time;
 use partita_report::{
     Audience, Runs, Side, TraceFile, TraceForm, details, document, history_edn, history_edn_of, history_lines,
@@ -357,7 +357,8 @@ fn stage_results(
         staging.write(&format!("{OBJECTS}/{service}@{stores}.edn"), history_edn(history))?;
     }
     let row = Row::new(0, 0, run, Detail::default());
-    staging.write(RESULTS, results(Runs::new(name, &[], &[], &[&row]), CONFIDENCE))?;
+    staging
+        .write_with(RESULTS, |out| results(Runs::new(name, &[], &[], &Rows::from_iter([row])), CONFIDENCE, out))?;
     if run.trace.is_keeping() {
         staging.write_with(TRACE, |out| write_trace_file(name, run, out))?;
     }

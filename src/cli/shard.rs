@@ -59,14 +59,14 @@ pub(super) fn shard(registry: &Registry, arguments: &ShardArguments, output: &mu
         versions::check_alike(&sweep, is_current_plan.then_some((found, rows)))
     })?;
 
-    let done: BTreeSet<u64> = earlier.keys().chain(rows.keys()).copied().collect();
+    let done: BTreeSet<u64> = earlier.indexes().chain(rows.indexes()).collect();
     let (progress, mut kept) =
         (many::progress(sweep.indexes().filter(|it| !done.contains(it)).count() as u64), Ok(()));
     let ended = many::make(&sweep, (*jobs).into(), &done, &progress, |row| {
         if kept.is_ok() {
             kept = journal.add(&row);
         }
-        rows.insert(row.index, row);
+        rows.insert(row);
         if kept.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     })?;
     progress.finish_and_clear();

@@ -2,18 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use serde_json::json;
 
 use partita_check::{Verdict, by_number, counted};
-use partita_explore::Row;
+use partita_explore::{Row, Rows};
 use partita_report::integer;
 
 use super::journal::{self, JournalHeader, StoredJournal};
 use super::nondeterminism;
 use super::output::{CommandError, Output, OutputFormat};
 use super::plan::{MOST_SHARDS, SweepPlan, ranges};
-use super::rows::Rows;
 
 /// The merged contents of several shard folders.
 pub(super) struct Whole {
@@ -35,7 +35,7 @@ pub(super) struct Contradiction {
 /// Reads and merges the folders. There must be at least one.
 pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
     let mut sweep: Option<JournalHeader> = None;
-    let (mut rows, mut owners) = (Rows::new(), BTreeMap::<u64, &Path>::new());
+    let (mut rows, mut owners) = (Rows::default(), BTreeMap::<u64, &Path>::new());
     let (mut contradiction, mut counts) = (None, BTreeSet::new());
     let mut journals = Vec::new();
     for folder in folders {
@@ -57,10 +57,11 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
             )));
         }
         sweep.get_or_insert(header);
-        for (index, mut row) in part {
-            let Some(known) = rows.get(&index) else {
+        for mut row in part.iter().map(Arc::unwrap_or_clone) {
+            let index = row.index;
+            let Some(known) = rows.get(index) else {
                 owners.insert(index, folder);
-                rows.insert(index, row);
+                rows.insert(row);
                 continue;
             };
 
@@ -74,10 +75,10 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
                 is_rechecked: row.is_rechecked,
                 request_cells: row.request_cells.clone(),
                 replica_columns: row.replica_columns.clone(),
-                ..known.clone()
+                ..Row::clone(&known)
             };
             if known == row {
-                rows.insert(index, row);
+                rows.insert(row);
             } else if contradiction.is_none() {
                 let folders = [owners[&index].to_owned(), folder.clone()];
                 contradiction = Some(Contradiction { folders, rows: [known, row] });
@@ -92,7 +93,7 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
         let all = header.runs();
         let shards = counts.first().filter(|_| counts.len() == 1).map_or_else(String::new, |&of| {
             let mut found = BTreeMap::<u64, u64>::new();
-            rows.keys().for_each(|index| *found.entry(index % of + 1).or_default() += 1);
+            rows.indexes().for_each(|index| *found.entry(index % of + 1).or_default() += 1);
             let is_missing = |shard: &u64| found.get(shard).copied().unwrap_or(0) < (all - shard) / of + 1;
             let missing: Vec<_> = (1..=of.min(all)).filter(is_missing).take(MOST_SHARDS as usize).collect();
             format!("; missing or unfinished shards of {of}: {}", ranges(&missing))
@@ -119,7 +120,7 @@ pub(super) fn of_plan(plan: &SweepPlan) -> Result<Whole, CommandError> {
 
     let journals = plan.journals()?;
     let (revision, mixed) = merged_revision(&journals);
-    let rows = journals.into_iter().flat_map(|(_, rows)| rows).collect();
+    let rows = journal::merged(journals);
     Ok(Whole { header: JournalHeader { revision, ..plan.sweep.clone() }, rows, mixed, contradiction: None })
 }
 

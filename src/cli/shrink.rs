@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use partita_check::{Verdict, by_number, counted};
 use partita_explore::origin::Origin;
-use partita_explore::{FailureGroup, ShrinkError, Shrinking, Shrunk, Size, Summary, Sweep};
+use partita_explore::{FailureGroup, Rows, ShrinkError, Shrinking, Shrunk, Size, Summary, Sweep};
 use partita_kernel::Span;
 use partita_report::{integer, other_run_note, shell_word, shrunk_story};
 use partita_scenario::{Registry, Run, RunError, Scenario};
@@ -22,9 +22,7 @@ use super::destinations::Destination;
 use super::ending::{INTERRUPTED, TimeLimit, interrupted};
 use super::files::{self, Chosen};
 use super::layout::{self, SHRUNK};
-use super::many::by_point;
 use super::output::{CommandError, CommandResult, Output};
-use super::rows::Rows;
 use super::{backups, inputs, writing};
 
 /// Reduces a failing run to a minimal scenario.
@@ -212,9 +210,9 @@ pub(super) fn lowest_of_groups(
     writing::create_folder(&folder)?;
     let (mut reduced, mut left) = (Vec::new(), 0);
     let is_over = || interrupted().load(Ordering::Relaxed);
-    for (number, (point, rows)) in sweep.points.iter().zip(by_point(rows, sweep.points.len())).enumerate() {
+    for (number, point) in sweep.points.iter().enumerate() {
         // The confidence level is arbitrary: it affects only intervals, and failure groups have none.
-        let groups = Summary::of(rows.iter().copied(), 0.95).failures;
+        let groups = Summary::of(rows.of_point(number, sweep.seeds_per_point()), 0.95).failures;
         for group in groups.into_iter().filter(|group| group.failure.class != Verdict::Inconclusive.name()) {
             if is_over() {
                 left += 1;

@@ -9,7 +9,7 @@ use clap::Args;
 use serde_json::json;
 
 use partita_check::{Verdict, by_number, counted};
-use partita_explore::{Detail, GridPoint, Plateau, Shard, Sweep, rate};
+use partita_explore::{Detail, GridPoint, Plateau, Rows, Shard, Sweep, rate};
 use partita_kernel::{Gather, Span};
 use partita_report::{SummarySubject, coverage_story, sweep_document, sweep_text};
 use partita_scenario::{Covered, Registry};
@@ -24,7 +24,6 @@ use super::many::{self, BatchEnd, Effort, Precision, bounded, exit_code, progres
 use super::output::{CommandError, CommandResult, Output, OutputFormat};
 use super::plan::SweepPlan;
 use super::results_folder::ResultsFolder;
-use super::rows::Rows;
 use super::shrink::{self, Reduced};
 use super::sweep_folder::{self, FinishedSweep};
 use super::tables::{coverage, summaries};
@@ -169,7 +168,7 @@ pub(super) fn sweep(registry: &Registry, arguments: &SweepArguments, output: &mu
         output.say(&discord);
         return Ok(Verdict::Nondeterministic.exit_code());
     }
-    rows.extend(plan.as_ref().map(SweepPlan::rows).transpose()?.unwrap_or_default());
+    rows.extend(plan.as_ref().map(SweepPlan::rows).transpose()?.unwrap_or_default().iter());
     if !is_delegated {
         ended = add_rows(arguments, &sweep, &mut rows, journal.as_mut())?;
     }
@@ -277,7 +276,7 @@ fn add_rows(
     rows: &mut Rows,
     mut journal: Option<&mut Journal>,
 ) -> Result<BatchEnd, CommandError> {
-    let done: BTreeSet<u64> = rows.keys().copied().gather();
+    let done: BTreeSet<u64> = rows.indexes().gather();
     let mut prefix = SweepPrefix::default();
     let mut decided = |rows: &Rows| prefix.enough(rows, arguments);
     let (mut failure, mut enough) = (None, decided(rows));
@@ -287,7 +286,7 @@ fn add_rows(
         let progress = progress(sweep.runs().saturating_sub(done.len() as u64));
         ended = many::make(sweep, arguments.effort.jobs(), &done, &progress, |row| {
             let kept = journal.as_mut().map_or(Ok(()), |journal| journal.add(&row));
-            rows.insert(row.index, row);
+            rows.insert(row);
             failure = kept.err();
             enough = enough.or_else(|| decided(rows));
             if failure.is_some() || enough.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
@@ -296,7 +295,7 @@ fn add_rows(
     }
     // Drop the runs beyond the deciding prefix, because their number depends on timing.
     if let Some(count) = enough {
-        rows.split_off(&count);
+        rows.truncate(count);
     }
     failure.map_or(Ok(ended), Err)
 }
@@ -316,7 +315,7 @@ impl SweepPrefix {
         if arguments.until_width.is_none() && arguments.until_plateau.is_none() {
             return None;
         }
-        while let Some(row) = rows.get(&self.runs) {
+        while let Some(row) = rows.get(self.runs) {
             self.runs += 1;
             self.held += u64::from(row.holds());
             let estimate = rate(self.held, self.runs, arguments.effort.confidence);
@@ -385,7 +384,7 @@ pub(super) fn report(
             output.say(&(sweep_text(subject, &points, header.only_measures, &header.plotted) + &coverage + &shrunk));
         }
     }
-    many::warn_of_omissions(rows.values(), |point| (header.scenario.clone(), header.changes_at(point)), output);
+    many::warn_of_omissions(rows.iter(), |point| (header.scenario.clone(), header.changes_at(point)), output);
     many::warn_of_starvation(rows, output);
 }
 

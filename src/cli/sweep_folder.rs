@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use partita_check::{by_number, counted};
+use partita_explore::Rows;
 use partita_report::SummarySubject;
 
 use super::journal::{self, JournalHeader};
@@ -11,7 +12,6 @@ use super::output::{CommandError, Output};
 use super::plan::SweepPlan;
 use super::resolved::{self, ResolvedFile};
 use super::results_folder::ResultsFolder;
-use super::rows::Rows;
 use super::{drawn, tables, writing};
 
 /// Locks and checks the folder of a sweep.

@@ -8,7 +8,7 @@ use clap::Args;
 
 use partita_check::{Verdict, counted};
 use partita_explore::{
-    Endurance, GridPoint, Row, Scale, Search, SequentialTest, Sweep, TestedPoint, ToleranceResult, Trial,
+    Endurance, GridPoint, Row, Rows, Scale, Search, SequentialTest, Sweep, TestedPoint, ToleranceResult, Trial,
 };
 use partita_kernel::Arrange;
 use partita_report::{SummarySubject, tolerance_document, tolerance_story, tolerance_table};
@@ -21,7 +21,6 @@ use super::layout::{Layout, TOLERANCE, TOLERANCE_TABLE};
 use super::many::{self, Effort};
 use super::output::{CommandError, CommandResult, Output, OutputFormat};
 use super::results_folder::ResultsFolder;
-use super::rows::Rows;
 
 /// Finds the value of a setting, such as message loss, at which the hypothesis fails.
 ///
@@ -106,9 +105,9 @@ pub(super) fn tolerate(registry: &Registry, arguments: &TolerateArguments, outpu
         output.hint(&format!("{pointer} = {value}: {} after {}", endurance.name(), counted(rows.len(), "run")));
         search.record(step, endurance);
         let confidence = arguments.effort.confidence;
-        points.push((step, TestedPoint::new(value, endurance, rows.values(), confidence)));
+        points.push((step, TestedPoint::new(value, endurance, rows.iter(), confidence)));
         if endurance == Endurance::Tolerated {
-            tolerated.extend(rows.into_values().map(|row| Row { point: step as usize, ..row }));
+            tolerated.extend(rows.iter().map(|row| Row { point: step as usize, ..Row::clone(&row) }));
         }
     }
     points.arrange_by_key(|&(step, _)| step);
@@ -193,23 +192,23 @@ fn point(scenario: Scenario, arguments: &TolerateArguments, test: SequentialTest
         ..Sweep::new(vec![GridPoint { values: Vec::new(), scenario }], arguments.seeds.clone())
     };
     many::bounded(&sweep)?;
-    let (mut rows, mut trial, mut heard, mut decided) = (Rows::new(), Trial::new(test), 0, None);
+    let (mut rows, mut trial, mut heard, mut decided) = (Rows::default(), Trial::new(test), 0, None);
     let progress = many::progress(sweep.len());
     let ended = many::make(&sweep, arguments.effort.jobs(), &BTreeSet::new(), &progress, |row| {
-        rows.insert(row.index, row);
-        while let (None, Some(row)) = (decided, rows.get(&heard)) {
-            decided = trial.add(row);
+        rows.insert(row);
+        while let (None, Some(row)) = (decided, rows.get(heard)) {
+            decided = trial.add(&row);
             heard += 1;
         }
         if decided.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     })?;
     progress.finish_and_clear();
-    rows.split_off(&heard);
+    rows.truncate(heard);
     Ok(match (decided, ended.error) {
         (Some(endurance), _) => Tried::Decided(rows, endurance),
         (None, Some(error)) => Tried::Stopped(error),
         (None, None) if ended.is_interrupted => Tried::Interrupted,
-        (None, None) if rows.values().all(|row| row.verdict == Verdict::Inconclusive.name()) => {
+        (None, None) if rows.iter().all(|row| row.verdict == Verdict::Inconclusive.name()) => {
             Tried::Decided(rows, Endurance::Untested)
         }
         (None, None) => Tried::Decided(rows, Endurance::Undecided),

@@ -5,20 +5,19 @@
 
 use std::collections::BTreeSet;
 
-use partita_explore::{Row, Sweep};
+use partita_explore::{Row, Rows, Sweep};
 use partita_scenario::RunOptions;
 
 use super::journal::JournalHeader;
 use super::many;
 use super::output::CommandError;
-use super::rows::Rows;
 use super::timed::quietly;
 
 /// The most rows that one command replays.
 const MOST_REPLAYS: usize = 64;
 
-/// A row, and the header of the journal that holds it.
-type StoredRow<'a> = (&'a JournalHeader, &'a Row);
+/// The index of a row, and the header and the rows of the journal that holds it.
+type StoredRow<'a> = (u64, &'a JournalHeader, &'a Rows);
 
 /// Replays a sample of the rows that other builds may have written, and fails at the first difference.
 pub(super) fn check_alike<'a>(
@@ -27,7 +26,8 @@ pub(super) fn check_alike<'a>(
 ) -> Result<(), CommandError> {
     let has_own_code = sweep.points.iter().any(|point| point.scenario.may_run_own_code());
     let foreign = journals.into_iter().filter(|(header, _)| has_own_code || !header.is_current());
-    let sample = sample(foreign.flat_map(|(header, rows)| rows.values().map(move |row| (header, row))).collect());
+    let sample =
+        sample(foreign.flat_map(|(header, rows)| rows.indexes().map(move |index| (index, header, rows))).collect());
     if sample.is_empty() {
         return Ok(());
     }
@@ -40,10 +40,11 @@ pub(super) fn check_alike<'a>(
 
 /// Chooses the rows to replay. A correction often changes only rare failures, so one row of each outcome at each point comes first.
 fn sample(mut rows: Vec<StoredRow<'_>>) -> Vec<StoredRow<'_>> {
-    rows.sort_by_key(|(_, row)| row.index);
+    rows.sort_by_key(|&(index, ..)| index);
     let mut outcomes = BTreeSet::new();
-    let (representatives, others): (Vec<_>, Vec<_>) =
-        rows.into_iter().partition(|&(_, row)| outcomes.insert((row.point, &row.failure)));
+    let (representatives, others): (Vec<_>, Vec<_>) = rows
+        .into_iter()
+        .partition(|&(index, _, rows)| outcomes.insert(rows.get(index).map(|row| (row.point, row.failure.clone()))));
 
     let mut sample = evenly_spaced(&representatives, MOST_REPLAYS);
     sample.extend(evenly_spaced(&others, MOST_REPLAYS - sample.len()));
@@ -56,7 +57,8 @@ fn evenly_spaced<T: Copy>(items: &[T], most: usize) -> Vec<T> {
     (0..count).map(|step| items[step * (items.len() - 1) / (count - 1).max(1)]).collect()
 }
 
-fn replay(sweep: &Sweep, (header, stored): StoredRow<'_>) -> Result<(), CommandError> {
+fn replay(sweep: &Sweep, (index, header, rows): StoredRow<'_>) -> Result<(), CommandError> {
+    let stored = &*rows.get(index).expect("the index is one of these rows");
     let options = RunOptions { seed: stored.seed, keep_trace: false };
     let (run, _) = quietly(|| sweep.points[stored.point].scenario.run(options))?;
     let Some(difference) = difference(stored, &Row::new(stored.index, stored.point, &run, sweep.detail)) else {

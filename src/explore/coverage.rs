@@ -4,6 +4,7 @@
 //! node. The price: each kind has to declare what it can reach.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
 
 use partita_fault::SERVING;
 use partita_kernel::Gather;
@@ -29,7 +30,7 @@ pub struct Coverage {
 
 impl Coverage {
     /// Combines the coverage of rows, and compares it with the items that their runs could have covered.
-    pub fn of<'a>(rows: impl Iterator<Item = &'a Row>, coverable: &Covered) -> Self {
+    pub fn of(rows: impl Iterator<Item = impl Deref<Target = Row>>, coverable: &Covered) -> Self {
         let mut seen = BTreeMap::<(Aspect, String), Sight>::new();
         for row in rows {
             for (aspect, name) in row.covered.iter() {

@@ -1,12 +1,14 @@
 //! The estimate of each figure over many runs.
 
 use std::cell::OnceCell;
+use std::ops::Deref;
 
 use partita_check::FigureSpec;
 
 use super::quantiles::GroupedLatencies;
 use super::row::{Measure, Row, Unit, figure_columns, figure_name};
-use super::statistics::{Estimate, deviation, mean_of_runs, mean_share, observations_for_width, student_quantile};
+use super::sample::{Sample, ShareObserver, mean_shares};
+use super::statistics::{Estimate, observations_for_width, student_quantile};
 
 /// One figure over many runs.
 #[derive(Clone, PartialEq, Debug)]
@@ -34,21 +36,40 @@ pub fn pooled_quantile(column: &str) -> Option<(f64, bool)> {
 }
 
 /// Returns the estimate of each figure that some run measured, in column order.
-pub fn figure_means<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence: f64) -> Vec<FigureMean> {
+pub fn figure_means(
+    rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone,
+    confidence: f64,
+) -> Vec<FigureMean> {
+    let names = figure_columns(rows.clone());
+    let mut columns: Vec<_> = (0..names.len()).map(|place| Column::new(&names, place)).collect();
+    let mut all = 0;
+    for row in rows.clone() {
+        all += 1;
+        columns.iter_mut().for_each(|column| column.survey(&row));
+    }
+
+    let samples = Sample::of_each(columns.len(), &mut |observe| {
+        for row in rows.clone() {
+            for column in &columns {
+                column.measure(&row).number().into_iter().for_each(|(number, _)| observe(column.place, number));
+            }
+        }
+    });
+    let counts = |observe: ShareObserver<'_>| {
+        for row in rows.clone() {
+            for column in columns.iter().filter(|column| column.has_counts()) {
+                column.counts(&row).into_iter().for_each(|counts| observe(column.place, counts));
+            }
+        }
+    };
+    let shares = mean_shares(columns.len(), &counts, confidence);
+
     let latencies = OnceCell::new();
-    let figure = |column: &str| {
-        let known: Vec<(f64, Unit)> = rows.clone().filter_map(|row| row.number(column)).collect();
-        let is_endless = rows.clone().any(|row| row.measure(column) == Measure::Never);
-        let unit = known.first().map(|&(_, unit)| unit).or(is_endless.then_some(Unit::Time))?;
-        let known: Vec<f64> = known.into_iter().map(|(number, _)| number).collect();
-        let (runs, all) = (known.len() as u64, rows.clone().count() as u64);
-        // With only one client, its figure equals the figure of all clients.
-        let of_all = column
-            .rsplit('.')
-            .next()
-            .filter(|of_all| rows.clone().all(|it| it.measure(of_all) == it.measure(column)));
-        let mut spread = (runs > 1 && !is_endless).then(|| deviation(&known));
-        let mean = if let Some((share, counts_unanswered)) = of_all.and_then(pooled_quantile) {
+    let figure = |column: &Column<'_>| {
+        let Column { is_endless, place, .. } = *column;
+        let (unit, sample) = (column.unit.or(is_endless.then_some(Unit::Time))?, &samples[place]);
+        let mut spread = (sample.count > 1 && !is_endless).then(|| sample.deviation());
+        let mean = if let Some((share, counts_unanswered)) = column.of_all.and_then(|(_, it)| pooled_quantile(it)) {
             let latencies = latencies.get_or_init(|| GroupedLatencies::of(rows.clone()));
             let quantile = latencies.quantile(share, counts_unanswered, confidence)?;
             let error = quantile.width() / 2.0 / student_quantile(1.0 - confidence, all as f64 - 1.0);
@@ -56,26 +77,70 @@ pub fn figure_means<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence:
             quantile
         } else if is_endless {
             Estimate::without_interval(f64::INFINITY)
-        } else if let Some(counts) = rows.clone().map(|row| counts(row, column, of_all)).collect::<Option<Vec<_>>>() {
-            mean_share(&counts, confidence)?
+        } else if column.has_counts() {
+            shares[place]?
         } else {
             // No figure can be negative.
-            mean_of_runs(&known, confidence)?.within(0.0, if unit == Unit::Share { 1.0 } else { f64::MAX })
+            sample.mean_of_runs(confidence)?.within(0.0, if unit == Unit::Share { 1.0 } else { f64::MAX })
         };
-        Some(FigureMean { column: column.to_owned(), unit, runs, without: all - runs, mean, deviation: spread })
+        let (column, runs) = (column.name.to_owned(), sample.count);
+        Some(FigureMean { column, unit, runs, without: all - runs, mean, deviation: spread })
     };
-    figure_columns(rows.clone()).into_iter().filter_map(figure).collect()
+    columns.iter().filter_map(figure).collect()
 }
 
-/// Returns the successes and trials behind a share, if the row has them. `of_all` is the figure of all clients that it equals.
-fn counts(row: &Row, column: &str, of_all: Option<&str>) -> Option<(u64, u64)> {
-    if of_all == Some("availability") {
-        return Some((row.answered, row.due()));
+/// What holds for a column in all rows that have been surveyed. Other columns are given with their usual places.
+struct Column<'a> {
+    name: &'a str,
+    place: usize,
+    unit: Option<Unit>,
+    is_endless: bool,
+    /// The figure of all clients, if this one equals it, as it does with only one client.
+    of_all: Option<(usize, &'a str)>,
+    /// The figure of which this one is a share, if every row has it.
+    whole: Option<(usize, &'a str)>,
+}
+
+impl<'a> Column<'a> {
+    fn new(names: &'a [String], place: usize) -> Self {
+        let name = names[place].as_str();
+        let find = |name: &str| names.iter().map(String::as_str).enumerate().find(|&(_, known)| known == name);
+        let whole = name
+            .rsplit_once('.')
+            .and_then(|(subject, _)| find(&format!("{subject}.{}", FigureSpec::named(figure_name(name))?.share_of?)));
+        Self { name, place, unit: None, is_endless: false, of_all: name.rsplit('.').next().and_then(find), whole }
     }
-    let (subject, _) = column.rsplit_once('.')?;
-    let whole = FigureSpec::named(figure_name(column))?.share_of?;
-    let (trials, _) = row.number(&format!("{subject}.{whole}"))?;
-    Some((libm::round(row.number(column).map_or(0.0, |(share, _)| share * trials)) as u64, trials as u64))
+
+    fn survey(&mut self, row: &Row) {
+        let measure = self.measure(row);
+        if self.unit.is_none() && measure.number().is_some() {
+            self.unit = row.number(self.name).map(|(_, unit)| unit);
+        }
+        self.is_endless |= measure == Measure::Never;
+        self.of_all.take_if(|&mut (place, name)| row.measure_at(place, name) != measure);
+        self.whole.take_if(|&mut (place, name)| row.measure_at(place, name).number().is_none());
+    }
+
+    fn measure(&self, row: &Row) -> Measure {
+        row.measure_at(self.place, self.name)
+    }
+
+    fn is_availability(&self) -> bool {
+        matches!(self.of_all, Some((_, "availability")))
+    }
+
+    fn has_counts(&self) -> bool {
+        self.is_availability() || self.whole.is_some()
+    }
+
+    /// Returns the successes and trials behind a share, if the row has them.
+    fn counts(&self, row: &Row) -> Option<(u64, u64)> {
+        if self.is_availability() {
+            return Some((row.answered, row.due()));
+        }
+        let (trials, _) = self.whole.and_then(|(place, name)| row.measure_at(place, name).number())?;
+        Some((libm::round(self.measure(row).number().map_or(0.0, |(share, _)| share * trials)) as u64, trials as u64))
+    }
 }
 
 impl FigureMean {

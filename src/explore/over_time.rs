@@ -1,11 +1,14 @@
 //! Time series aggregated over many runs.
 
+use std::ops::Deref;
+
 use partita_kernel::Span;
 
 use super::detail::Bucket;
 use super::latencies::Latencies;
 use super::row::Row;
-use super::statistics::{Estimate, mean_share};
+use super::sample::{ShareObserver, mean_shares};
+use super::statistics::Estimate;
 
 /// One time bucket, aggregated over many runs.
 #[derive(Clone, Debug)]
@@ -21,19 +24,28 @@ pub struct Moment {
 }
 
 /// The time series of runs whose buckets have this width, with intervals of this confidence.
-pub fn over_time<'a>(rows: impl Iterator<Item = &'a Row> + Clone, width: Span, confidence: f64) -> Vec<Moment> {
+pub fn over_time(
+    rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone,
+    width: Span,
+    confidence: f64,
+) -> Vec<Moment> {
     let buckets = rows.clone().map(|row| row.series.len()).max().unwrap_or(0);
-    let moment = |place: usize| {
-        let buckets = rows.clone().filter_map(move |row| row.series.get(place));
-        let (mut latencies, mut availabilities) = (Latencies::default(), Vec::new());
-        for Bucket { invoked, answered, latencies: counts } in buckets.filter(|bucket| bucket.invoked > 0) {
-            latencies.add_all(counts, invoked - answered);
-            availabilities.push((*answered, *invoked));
+    let warm_up_ns = rows.clone().filter_map(|row| row.warm_up_ns).max().unwrap_or(0);
+    let served = |observe: ShareObserver<'_>| {
+        for row in rows.clone() {
+            row.series.iter().enumerate().for_each(|(place, it)| observe(place, (it.answered, it.invoked)));
         }
-        let availability = mean_share(&availabilities, confidence);
-        let start_ns = place as u64 * width.as_nanos();
-        let is_warm_up = rows.clone().any(|row| row.warm_up_ns.is_some_and(|end| start_ns < end));
-        Moment { start_ns, availability, latencies, is_warm_up }
     };
-    (0..buckets).map(moment).collect()
+
+    let moment = |(place, availability): (u64, _)| {
+        let start_ns = place * width.as_nanos();
+        Moment { start_ns, availability, latencies: Latencies::default(), is_warm_up: start_ns < warm_up_ns }
+    };
+    let mut moments: Vec<_> = (0..).zip(mean_shares(buckets, &served, confidence)).map(moment).collect();
+    for row in rows {
+        for (moment, Bucket { invoked, answered, latencies }) in moments.iter_mut().zip(&row.series) {
+            moment.latencies.add_all(latencies, invoked - answered);
+        }
+    }
+    moments
 }

@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 use partita_kernel::Gather;
 
 use super::row::{Measure, Row, Unit, figure_columns};
-use super::statistics::{Estimate, PairedCounts, mean, mean_of_runs};
+use super::sample::{Sample, mean};
+use super::statistics::{Estimate, PairedCounts};
 
 /// Equal differences have no variance to test against. A sign test needs this many of them at 95%.
 const LEAST_EQUAL_PAIRS: usize = 6;
@@ -73,6 +74,7 @@ impl Paired {
             verdicts.entry((a.verdict.clone(), b.verdict.clone())).or_default().push(seed);
         }
         let columns = [0, 1].map(|side| figure_columns(pairs.values().map(|pair| pair[side])));
+        let columns = columns.each_ref().map(|names| Vec::from_iter(names.iter().map(String::as_str)));
         // A figure that no seed has measured under both has no difference to show.
         let measured = |pair: &[&Row; 2], column: &str| pair.map(|row| row.measure(column) != Measure::Nothing);
         let is_comparable = |column: &str| {
@@ -130,7 +132,7 @@ impl PairedFigure {
             let strictly = mean(&differences, strict)?;
             let may_be_chance = differences.len() < LEAST_EQUAL_PAIRS && are_equal(&differences);
             let is_clear = !may_be_chance && (strictly.low > 0.0 || strictly.high < 0.0);
-            (mean_of_runs(&differences, confidence)?.within(-most, most), is_clear)
+            (Sample::of(&differences).mean_of_runs(confidence)?.within(-most, most), is_clear)
         } else {
             (Estimate::without_interval(means[1] - means[0]), false)
         };

@@ -122,6 +122,9 @@ impl<'a> Pool<'a> {
     }
 }
 
+/// The number of results that may wait for the receiver.
+const WAITING_RESULTS: usize = 256;
+
 fn run_on_threads<J: Send, R: Send>(
     threads: usize,
     jobs: impl Iterator<Item = J> + Send,
@@ -133,7 +136,8 @@ fn run_on_threads<J: Send, R: Send>(
     let next_job = &|| if is_stopped.load(Ordering::Relaxed) { None } else { jobs.lock().ok()?.next() };
 
     std::thread::scope(|scope| {
-        let (sender, results) = mpsc::channel();
+        // Results must not pile up if many threads make them faster than one receives them.
+        let (sender, results) = mpsc::sync_channel(WAITING_RESULTS);
 
         // A thread starts only if there is a job for it.
         for first_job in std::iter::from_fn(next_job).take(threads) {

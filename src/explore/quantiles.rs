@@ -1,6 +1,8 @@
 //! Quantiles of the latencies of many runs together, with intervals. The operations of one run depend on each other, so the interval
 //! comes from resampling whole runs (a cluster bootstrap).
 
+use std::ops::Deref;
+
 use partita_kernel::{Draw, SplitMix64};
 
 use super::latencies::Latencies;
@@ -32,7 +34,7 @@ pub(super) struct GroupedLatencies {
 }
 
 impl GroupedLatencies {
-    pub(super) fn of<'a>(rows: impl Iterator<Item = &'a Row> + Clone) -> Self {
+    pub(super) fn of(rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone) -> Self {
         let mut pooled = Latencies::default();
         rows.clone().for_each(|row| pooled.add_all(&row.latencies, 0));
         let values: Vec<u64> = pooled.counts().into_iter().map(|(value, _)| value).collect();

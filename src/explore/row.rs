@@ -1,7 +1,7 @@
 //! The row that a sweep keeps for each run.
 
-use std::collections::BTreeSet;
 use std::fmt;
+use std::ops::Deref;
 
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +13,7 @@ use partita_scenario::{Check, Covered, ReplicaColumn, Run};
 use super::detail::{Asked, Bucket, Detail, WithinRun, requests, series, warm_up, within_run};
 use super::latencies::{Counts, counted};
 
-/// One run of a sweep, small enough to keep thousands.
+/// One run of a sweep. [`Rows`](crate::Rows) keeps millions of them.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, Default)]
 pub struct Row {
     /// The run's index in the whole sweep, over all shards.
@@ -300,6 +300,14 @@ impl Row {
         self.figures.iter().find(|(name, _)| name == column).map_or(Measure::Nothing, |&(_, measure)| measure)
     }
 
+    /// As [`Self::measure`], but without a search if the column is at the expected place.
+    pub fn measure_at(&self, place: usize, column: &str) -> Measure {
+        match self.figures.get(place) {
+            Some((name, measure)) if name == column => *measure,
+            _ => self.measure(column),
+        }
+    }
+
     /// The number in a column, with its unit. A plain number has the unit of a count.
     pub(super) fn number(&self, column: &str) -> Option<(f64, Unit)> {
         let (number, unit) = self.measure(column).number()?;
@@ -322,10 +330,16 @@ impl Row {
 }
 
 /// Returns the columns of all figures that any of these runs measured, in order of first appearance.
-pub fn figure_columns<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Vec<&'a str> {
-    let (mut columns, mut known) = (Vec::new(), BTreeSet::from(Row::MARKS));
-    let names = rows.into_iter().flat_map(|row| &row.figures).map(|(name, _)| name.as_str());
-    columns.extend(names.filter(|&name| known.insert(name)));
+pub fn figure_columns(rows: impl IntoIterator<Item = impl Deref<Target = Row>>) -> Vec<String> {
+    let mut columns: Vec<String> = Vec::new();
+    for row in rows {
+        for (place, (name, _)) in row.figures.iter().enumerate() {
+            // Most rows have the same columns in the same places.
+            if columns.get(place) != Some(name) && !columns.contains(name) && !Row::MARKS.contains(&name.as_str()) {
+                columns.push(name.clone());
+            }
+        }
+    }
     columns
 }
 

@@ -157,53 +157,6 @@ pub(super) fn deviation(observations: &[f64]) -> f64 {
     libm::sqrt(squares / (n - 1.0))
 }
 
-/// Returns the mean of independent observations with Student's interval, or `None` if there are none. A single
-/// observation has an unbounded interval.
-pub fn mean(observations: &[f64], confidence: f64) -> Option<Estimate> {
-    let n = observations.len() as f64;
-    let value = (!observations.is_empty()).then(|| observations.iter().sum::<f64>() / n)?;
-    if observations.len() == 1 {
-        return Some(Estimate::without_interval(value));
-    }
-    let half = student_quantile(1.0 - confidence, n - 1.0) * deviation(observations) / libm::sqrt(n);
-    Some(Estimate { value, low: value - half, high: value + half })
-}
-
-/// If most observations are equal, an interval needs this many others. Fewer say too little about how rare and how large they are.
-const DIFFERING: usize = 5;
-
-/// Returns the mean of a figure over runs. Student's interval is widened on the side of the skew (by the Cornish-Fisher
-/// expansion of the t statistic), and there is none if too few runs differ from the others.
-pub(super) fn mean_of_runs(observations: &[f64], confidence: f64) -> Option<Estimate> {
-    let student = mean(observations, confidence)?;
-    let mut sorted = observations.to_vec();
-    sorted.sort_unstable_by(f64::total_cmp);
-    let differing = sorted.iter().filter(|it| it.total_cmp(&sorted[sorted.len() / 2]).is_ne()).count();
-    if differing < DIFFERING && differing * 2 < sorted.len() {
-        return Some(Estimate::without_interval(student.value));
-    }
-    Some(student.widened_to(skewed(observations, student.value, confidence)))
-}
-
-fn skewed(observations: &[f64], value: f64, confidence: f64) -> Option<Estimate> {
-    let (n, deviation) = (observations.len() as f64, (observations.len() > 2).then(|| deviation(observations))?);
-    let cubes: f64 = observations.iter().map(|x| (x - value) / deviation).map(|z| z * z * z).sum();
-    let (skewness, z) = (cubes * n / ((n - 1.0) * (n - 2.0)), normal_quantile(0.5 + confidence / 2.0));
-    let shift = Some(skewness * (2.0 * z * z + 1.0) * deviation / (6.0 * n)).filter(|shift| shift.is_finite())?;
-    mean(observations, confidence).map(|it| Estimate { value, low: it.low + shift, high: it.high + shift })
-}
-
-/// Returns the mean of the shares of runs, each given as its successes and trials. Its interval is never narrower than the binomial one
-/// of all trials together, which is all that is known if no run had a failure.
-pub(super) fn mean_share(runs: &[(u64, u64)], confidence: f64) -> Option<Estimate> {
-    let shares: Vec<f64> =
-        runs.iter().filter(|(_, all)| *all > 0).map(|&(part, all)| part as f64 / all as f64).collect();
-    let (part, all) = runs.iter().fold((0, 0), |sum, run| (sum.0 + run.0, sum.1 + run.1));
-    let student = mean(&shares, confidence)?;
-    let skewed = skewed(&shares, student.value, confidence);
-    Some(student.widened_to(skewed).widened_to(rate(part, all, confidence)).within(0.0, 1.0))
-}
-
 /// How many batches a run is divided into (Schmeiser, Batch Size Effects in the Analysis of Simulation Output, Operations
 /// Research 30, 1982: between 10 and 30; more gain little).
 const BATCHES: usize = 20;
@@ -288,6 +241,7 @@ pub(super) fn student_quantile(tails: f64, degrees: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
+    use super::super::sample::mean;
     use super::*;
     use partita_kernel::{Draw, SplitMix64};
 

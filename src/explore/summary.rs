@@ -1,6 +1,7 @@
 //! The summary of many rows.
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 
 use partita_check::Verdict;
 use partita_kernel::Arrange;
@@ -8,7 +9,8 @@ use partita_kernel::Arrange;
 use super::figures::{FigureMean, figure_means};
 use super::latencies::Latencies;
 use super::row::{Failure, Row};
-use super::statistics::{Estimate, mean_share, rate};
+use super::sample::{ShareObserver, mean_shares};
+use super::statistics::{Estimate, rate};
 
 /// The results of the runs at one point of a grid.
 #[derive(Clone, Debug)]
@@ -56,7 +58,7 @@ const QUANTILES: [f64; 4] = [0.5, 0.9, 0.99, 0.999];
 
 impl Summary {
     /// Summarizes rows, with intervals of the given confidence (between 0 and 1).
-    pub fn of<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence: f64) -> Self {
+    pub fn of(rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone, confidence: f64) -> Self {
         let mut verdicts = BTreeMap::<String, u64>::new();
         let mut reached = BTreeMap::<String, u64>::new();
         for row in rows.clone() {
@@ -68,14 +70,14 @@ impl Summary {
         let runs: u64 = verdicts.values().sum();
         let inconclusive = verdicts.get(Verdict::Inconclusive.name()).copied().unwrap_or(0);
         let held = rows.clone().filter(|row| row.holds()).count() as u64;
-        let served: Vec<_> = rows.clone().map(|row| (row.answered, row.due())).collect();
+        let served = |observe: ShareObserver<'_>| rows.clone().for_each(|row| observe(0, (row.answered, row.due())));
         Self {
             runs,
             verdicts,
             rechecked: rows.clone().filter(|row| row.is_rechecked).count() as u64,
             holding: rate(held, runs, confidence),
             holding_of_conclusive: rate(held, runs - inconclusive, confidence),
-            availability: mean_share(&served, confidence),
+            availability: mean_shares(1, &served, confidence)[0],
             figures: figure_means(rows.clone(), confidence),
             quantiles: quantiles(&pooled(rows.clone())),
             failures: groups(rows),
@@ -85,7 +87,7 @@ impl Summary {
 }
 
 /// The latencies of all runs together.
-pub fn pooled<'a>(rows: impl Iterator<Item = &'a Row>) -> Latencies {
+pub fn pooled(rows: impl Iterator<Item = impl Deref<Target = Row>>) -> Latencies {
     let mut pooled = Latencies::default();
     rows.for_each(|row| pooled.add_all(&row.latencies, row.due().saturating_sub(row.answered)));
     pooled
@@ -95,11 +97,11 @@ fn quantiles(latencies: &Latencies) -> Vec<(f64, u64)> {
     QUANTILES.iter().filter_map(|&share| Some((share, latencies.quantile(share)?))).collect()
 }
 
-fn groups<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<FailureGroup> {
-    let mut groups = BTreeMap::<&Failure, FailureGroup>::new();
+fn groups(rows: impl Iterator<Item = impl Deref<Target = Row>>) -> Vec<FailureGroup> {
+    let mut groups = BTreeMap::<Failure, FailureGroup>::new();
     for row in rows {
         let Some(failure) = &row.failure else { continue };
-        let group = groups.entry(failure).or_insert_with(|| FailureGroup {
+        let group = groups.entry(failure.clone()).or_insert_with(|| FailureGroup {
             failure: failure.clone(),
             runs: 0,
             lowest_seed: row.seed,

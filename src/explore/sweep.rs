@@ -120,7 +120,8 @@ impl Sweep {
         self.len() / of + u64::from(self.len() % of >= number.get())
     }
 
-    const fn seeds_per_point(&self) -> u64 {
+    /// Returns the number of runs at each point.
+    pub const fn seeds_per_point(&self) -> u64 {
         self.seeds.end.saturating_sub(self.seeds.start)
     }
 

@@ -8,6 +8,8 @@
 //! come first, because bisection would miss a failure only in the middle. The rates are biased; a sweep gives an
 //! unbiased one.
 
+use std::ops::Deref;
+
 use std::collections::BTreeMap;
 
 use partita_check::Verdict;
@@ -196,10 +198,10 @@ pub struct TestedPoint {
 
 impl TestedPoint {
     /// The point of a curve from the runs that decided it.
-    pub fn new<'a>(
+    pub fn new(
         value: String,
         endurance: Endurance,
-        rows: impl Iterator<Item = &'a Row> + Clone,
+        rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone,
         confidence: f64,
     ) -> Self {
         let summary = Summary::of(rows, confidence);

@@ -1,46 +1,54 @@
 //! Runs as rows of a table.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Write};
 
 use partita_check::{ColumnPlace, FigureSpec};
 use partita_explore::{
-    Bucket, Estimate, Latencies, Measure, Row, WithinRun, batch_interval, figure_columns, figure_name, rate,
+    Bucket, Estimate, Latencies, Measure, Row, RowIter, Rows, WithinRun, batch_interval, figure_columns, figure_name,
+    rate,
 };
 use partita_kernel::Span;
 
 use super::dimensions::VariedColumns;
 use super::json::digest;
 
-/// Returns `results.csv`: a header, and a row for each run. Every figure of any run gets a column. An empty cell
+/// Writes `results.csv`: a header, and a row for each run. Every figure of any run gets a column. An empty cell
 /// means that there was nothing to measure, and `inf` that a wait never ended. `confidence` applies to the intervals
 /// of means within a run.
-pub fn results(runs: Runs<'_>, confidence: f64) -> String {
-    let (mut measured, mut known) = (Vec::new(), BTreeSet::from(Row::MARKS));
+///
+/// # Errors
+/// If a write fails.
+pub fn results(runs: Runs<'_>, confidence: f64, out: &mut dyn Write) -> io::Result<()> {
+    // Each column has its usual place in a row, which saves a search for it.
+    let names = figure_columns(runs.rows());
+    let mut appended: Vec<(usize, &str)> = names.iter().map(String::as_str).enumerate().collect();
+    let mut measured = Vec::new();
     for row in runs.rows() {
-        let columns = row.figures.iter().map(|(column, _)| column.as_str());
-        measured.extend(
-            columns.filter(|&column| !known.contains(column) && !is_appended(row, column) && known.insert(column)),
-        );
+        let place_in_row = |column: &str| row.figures.iter().position(|(name, _)| name == column);
+        let first = measured.len();
+        measured.extend(appended.extract_if(.., |(_, it)| !is_appended(&row, it) && place_in_row(it).is_some()));
+        measured[first..].sort_by_key(|(_, column)| place_in_row(column));
     }
-    let mut appended = figure_columns(runs.rows());
-    appended.retain(|column| !known.contains(column));
     let has_omissions = runs.rows().any(|row| row.measure(Row::NOT_JUDGED) != Measure::Nothing);
-    appended.extend(has_omissions.then_some(Row::NOT_JUDGED));
-    let columns = REST.into_iter().chain(measured.iter().copied()).chain(WITHIN).chain(appended.iter().copied());
+    appended.extend(has_omissions.then_some((0, Row::NOT_JUDGED)));
+
+    let [middle, end] = [&measured, &appended].map(|columns| columns.iter().map(|&(_, column)| column));
+    let columns = REST.into_iter().chain(middle).chain(WITHIN).chain(end);
     let varied = runs.varied();
-    let mut table = CsvTable::new(Runs::header(&varied, columns));
+    let mut table = CsvTable::streamed(out, Runs::header(&varied, columns))?;
     for row in runs.rows() {
         let [measured, appended] =
-            [&measured, &appended].map(|columns| columns.iter().map(|column| cell(row.measure(column))));
+            [&measured, &appended].map(|columns| columns.iter().map(|&(place, it)| cell(row.measure_at(place, it))));
         let binomial = rate(row.answered, row.due(), confidence);
         let within = [
             within(row.latency, (1.0, f64::MAX), None, confidence),
             within(row.served, (1e-9, 1.0), binomial, confidence),
         ];
-        let cells = rest(row).into_iter().chain(measured).chain(within.into_iter().flatten()).chain(appended);
-        table.push(runs.labelled(&varied, row, cells));
+        let cells = rest(&row).into_iter().chain(measured).chain(within.into_iter().flatten()).chain(appended);
+        table.write(runs.labelled(&varied, &row, cells))?;
     }
-    table.into_text()
+    table.0.flush()
 }
 
 /// Whether, judging by this run, a column belongs at the end of the table.
@@ -70,11 +78,17 @@ const SERIES: [&str; 10] = [
     "warm_up",
 ];
 
-/// `series.csv`: a row for each bucket of time of each run.
-pub fn series(runs: Runs<'_>, bucket: Span) -> String {
+/// Writes `series.csv`: a row for each bucket of time of each run.
+///
+/// # Errors
+/// If a write fails.
+pub fn series(runs: Runs<'_>, bucket: Span, out: &mut dyn Write) -> io::Result<()> {
     let varied = runs.varied();
     let of_replicas = runs.replica_columns();
-    let mut table = CsvTable::new(Runs::header(&varied, SERIES.into_iter().chain(of_replicas.iter().copied())));
+    let mut table = CsvTable::streamed(
+        out,
+        Runs::header(&varied, SERIES.into_iter().chain(of_replicas.iter().map(String::as_str))),
+    )?;
     let seconds = bucket.as_nanos() as f64 / 1e9;
     for row in runs.rows() {
         let own: BTreeMap<_, _> =
@@ -88,15 +102,15 @@ pub fn series(runs: Runs<'_>, bucket: Span) -> String {
             let rate = (*answered as f64 / seconds).to_string();
             let quantiles =
                 [0.5, 0.9, 0.99, 1.0].map(|share| pooled.quantile(share).map_or_else(String::new, nanoseconds));
-            let warm_up = is_warm_up(row, number * bucket.as_nanos());
+            let warm_up = is_warm_up(&row, number * bucket.as_nanos());
             let cells = counts.into_iter().chain([availability, rate]).chain(quantiles).chain([warm_up]);
 
-            let millionths = of_replicas.iter().map(|column| *own.get(column)?.get(number as usize)?);
+            let millionths = of_replicas.iter().map(|column| *own.get(column.as_str())?.get(number as usize)?);
             let levels = millionths.map(|level| level.map_or_else(String::new, |it| (it as f64 / 1e6).to_string()));
-            table.push(runs.labelled(&varied, row, cells.chain(levels)));
+            table.write(runs.labelled(&varied, &row, cells.chain(levels)))?;
         }
     }
-    table.into_text()
+    table.0.flush()
 }
 
 const REQUESTS: [&str; 10] = [
@@ -112,10 +126,13 @@ const REQUESTS: [&str; 10] = [
     "warm_up",
 ];
 
-/// `requests.csv`: a row for each request of each run.
-pub fn requests(runs: Runs<'_>) -> String {
+/// Writes `requests.csv`: a row for each request of each run.
+///
+/// # Errors
+/// If a write fails.
+pub fn requests(runs: Runs<'_>, out: &mut dyn Write) -> io::Result<()> {
     let varied = runs.varied();
-    let mut table = CsvTable::new(Runs::header(&varied, REQUESTS.into_iter().chain(Row::REQUEST_COLUMNS)));
+    let mut table = CsvTable::streamed(out, Runs::header(&varied, REQUESTS.into_iter().chain(Row::REQUEST_COLUMNS)))?;
     for row in runs.rows() {
         for (place, asked) in row.requests.iter().enumerate() {
             let is_answered = ["ok", "no"].contains(&asked.outcome.as_str());
@@ -130,13 +147,13 @@ pub fn requests(runs: Runs<'_>) -> String {
                 asked.completed_ns.to_string(),
                 asked.outcome.clone(),
                 nanoseconds(latency),
-                is_warm_up(row, asked.intended_ns),
+                is_warm_up(&row, asked.intended_ns),
             ];
             let further = row.request_cells.get(place).cloned().unwrap_or_default();
-            table.push(runs.labelled(&varied, row, cells.into_iter().chain(further)));
+            table.write(runs.labelled(&varied, &row, cells.into_iter().chain(further)))?;
         }
     }
-    table.into_text()
+    table.0.flush()
 }
 
 /// Whether an instant lies in the warm-up of a run, which no figure counts; empty if its length was not kept.
@@ -150,37 +167,35 @@ pub struct Runs<'a> {
     scenario: &'a str,
     varied: &'a [String],
     values: &'a [Vec<String>],
-    rows: &'a [&'a Row],
+    rows: &'a Rows,
 }
 
 impl<'a> Runs<'a> {
     /// Collects the rows of a scenario. `varied` has the JSON Pointers of the grid, and `values` their values at each
     /// point.
-    pub const fn new(
-        scenario: &'a str,
-        varied: &'a [String],
-        values: &'a [Vec<String>],
-        rows: &'a [&'a Row],
-    ) -> Self {
+    pub const fn new(scenario: &'a str, varied: &'a [String], values: &'a [Vec<String>], rows: &'a Rows) -> Self {
         Self { scenario, varied, values, rows }
     }
 
     /// Returns the columns of the replicas in any run, in the order of their first occurrence.
-    fn replica_columns(self) -> Vec<&'a str> {
-        let mut known = BTreeSet::new();
-        let all = self.rows().flat_map(|row| &row.replica_columns);
-        all.map(|(column, _)| column.as_str()).filter(|column| known.insert(*column)).collect()
+    fn replica_columns(self) -> Vec<String> {
+        let (mut columns, mut known) = (Vec::new(), BTreeSet::new());
+        for row in self.rows() {
+            let names = row.replica_columns.iter().map(|(column, _)| column.clone());
+            columns.extend(names.filter(|column| known.insert(column.clone())));
+        }
+        columns
     }
 
-    fn rows(self) -> impl Iterator<Item = &'a Row> {
-        self.rows.iter().copied()
+    fn rows(self) -> RowIter<'a> {
+        self.rows.iter()
     }
 
     fn varied(self) -> VariedColumns {
         VariedColumns::new(self.varied, self.values)
     }
 
-    fn header(varied: &VariedColumns, rest: impl Iterator<Item = &'a str>) -> impl Iterator<Item = String> {
+    fn header<'c>(varied: &VariedColumns, rest: impl Iterator<Item = &'c str>) -> impl Iterator<Item = String> {
         varied.header(&["scenario", "seed"], &rest.collect::<Vec<_>>()).into_iter()
     }
 
@@ -246,22 +261,32 @@ fn cell(measure: Measure) -> String {
 }
 
 /// A table in CSV (RFC 4180), with line feeds.
-pub(super) struct CsvTable(csv::Writer<Vec<u8>>);
+pub(super) struct CsvTable<W: Write = Vec<u8>>(csv::Writer<W>);
 
-impl CsvTable {
-    pub(super) fn new(header: impl IntoIterator<Item = String>) -> Self {
-        let mut table = Self(csv::WriterBuilder::new().flexible(true).from_writer(Vec::new()));
-        table.push(header);
-        table
+impl<W: Write> CsvTable<W> {
+    fn streamed(out: W, header: impl IntoIterator<Item = String>) -> io::Result<Self> {
+        let mut table = Self(csv::WriterBuilder::new().flexible(true).from_writer(out));
+        table.write(header)?;
+        Ok(table)
     }
 
     /// Adds a row. A cell that a spreadsheet would evaluate as a formula gets a leading apostrophe.
-    pub(super) fn push(&mut self, cells: impl IntoIterator<Item = String>) {
+    fn write(&mut self, cells: impl IntoIterator<Item = String>) -> io::Result<()> {
         let cells = cells.into_iter().map(|cell| {
             let cell = super::visible(&cell);
             if is_formula(&cell) { format!("'{cell}") } else { cell.into_owned() }
         });
-        self.0.write_record(cells).expect("writing to memory cannot fail");
+        Ok(self.0.write_record(cells)?)
+    }
+}
+
+impl CsvTable {
+    pub(super) fn new(header: impl IntoIterator<Item = String>) -> Self {
+        Self::streamed(Vec::new(), header).expect("writing to memory cannot fail")
+    }
+
+    pub(super) fn push(&mut self, cells: impl IntoIterator<Item = String>) {
+        self.write(cells).expect("writing to memory cannot fail");
     }
 
     pub(super) fn into_text(self) -> String {
