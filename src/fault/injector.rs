@@ -492,6 +492,11 @@ impl Injector {
         self.faults_of_run().map(report).collect()
     }
 
+    /// Whether any fault waits for a single message.
+    pub fn has_message_faults(&self) -> bool {
+        self.faults_of_run().any(|tracked| tracked.fault.what.is_one_message())
+    }
+
     /// The plan with every choice made explicit, which replays to the same run under any seed. Faults that are muted or
     /// have not started are unchanged.
     pub fn resolved(&self) -> Plan {

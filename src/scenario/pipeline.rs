@@ -182,6 +182,11 @@ impl Scenario {
             active.simulation.keep_records(needs.records(active.scenario));
             active.simulation.keep_misuse(needs.explanations);
             let is_tour = active.scenario.tour.is_some();
+
+            // A page reads the log of messages only to name those that faults have singled out.
+            if needs.page && !needs.export && !is_tour && !active.injector.has_message_faults() {
+                active.simulation.omit_message_log();
+            }
             if !(is_tour || needs.requests || needs.script || needs.explanations && needs.has_trace()) {
                 active.load.omit_details();
             }

@@ -41,6 +41,11 @@ impl Simulation {
         self.core.calls.kept.keeps_empty_polls = records.calls_with_trace && self.keeps_whole_trace();
     }
 
+    /// Keeps no log of the sent messages beside the trace. With that log, every message takes the slow path of faulty links.
+    pub fn omit_message_log(&mut self) {
+        self.core.network.faults.drop_log();
+    }
+
     /// Keeps no calls and no spans, for a replay that is not judged. It has no memory limit, because it needs less than its run.
     pub fn become_replay(&mut self) {
         self.core.calls.kept = KeptCalls::default();
