@@ -2,6 +2,7 @@
 
 mod dispatch;
 mod epilogue;
+mod forks;
 mod looking;
 mod running;
 

@@ -65,5 +65,5 @@ pub use {
         revision::{ForeignFailure, REVISION, SIMULATION_REVISION, stamp},
     },
     observe::copies::{HeldCopies, Versions},
-    pipeline::{needs::Needs, replay::WholeFailure, upgrades::UpgradedDesign},
+    pipeline::{needs::Needs, replay::WholeFailure, shared_starts::SharedStarts, upgrades::UpgradedDesign},
 };

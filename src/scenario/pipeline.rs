@@ -10,6 +10,7 @@ pub(crate) mod replay;
 mod replica_loads;
 mod replica_series;
 pub(crate) mod scripted;
+pub(crate) mod shared_starts;
 mod snapshots;
 pub(crate) mod upgrades;
 
@@ -142,12 +143,17 @@ impl Scenario {
 impl Scenario {
     /// Runs the scenario for [its figures](Needs::FIGURES). An audit that does not fit into the memory limit is left out.
     pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
-        let run = self.run_with(seed, Needs::FIGURES)?;
+        self.with_verdict(self.run_with(seed, Needs::FIGURES)?)
+    }
+
+    /// Returns a run for figures, or its repeat without the audit if that has not fitted into the memory limit.
+    fn with_verdict(&self, run: Run) -> Result<Run, RunError> {
         if self.context.audit_checks == 0 || !run.has_spent_memory {
             return Ok(run);
         }
 
         // The checks of an audit need calls that the hypothesis may not need, and must not cost the verdict.
+        let seed = run.seed;
         drop(run);
         let mut run = self.without_audit().measure(seed)?;
         run.lacks_audit = true;
@@ -156,18 +162,17 @@ impl Scenario {
 
     /// Runs the scenario once, and records and computes what the caller needs. It has the errors of [`Self::run`].
     pub fn run_with(&self, seed: u64, needs: Needs<'_>) -> Result<Run, RunError> {
+        self.run_from(None, seed, needs)
+    }
+
+    /// Finishes a run that has [shared its start](shared_starts), or else makes a whole one.
+    fn run_from(&self, fork: Option<ActiveRun<'_>>, seed: u64, needs: Needs<'_>) -> Result<Run, RunError> {
         let skips_epilogue = needs.only_checks.is_some_and(|checks| self.may_skip_epilogue(checks));
         let keep_trace = needs.has_trace() && (needs.requests || needs.requires_records);
 
-        let mut run = self.with_active_run(RunOptions { seed, keep_trace }, |mut active| {
-            active.simulation.keep_records(needs.records(active.scenario));
-            active.simulation.keep_misuse(needs.explanations);
-            let is_tour = active.scenario.tour.is_some();
-            if !(is_tour || needs.requests || needs.script || needs.explanations && needs.has_trace()) {
-                active.load.omit_details();
-            }
-
+        let finish = |mut active: ActiveRun<'_>| {
             // A sampler has to know the duration, and would let time pass without the tour.
+            let is_tour = active.scenario.tour.is_some();
             let width = if is_tour { None } else { needs.series };
             let mut sampler = width.map(|width| ReplicaSampler::new(active.scenario, width));
             let ended_early = drive(&mut active, |active| {
@@ -190,7 +195,14 @@ impl Scenario {
                 run.resolved = scripted::scripted(&run);
             }
             run
-        })?;
+        };
+        let mut run = match fork {
+            Some(active) => finish(active),
+            None => self.with_active_run(RunOptions { seed, keep_trace }, |mut active| {
+                needs.choose_records(&mut active);
+                finish(active)
+            })?,
+        };
 
         let lacks_records = (run.trace.records().len() as u64) < run.digest().count();
         if needs.has_trace() && !needs.requires_records && lacks_records {
@@ -310,7 +322,6 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
     };
 
     let run = &finished;
-    run.measure(&services);
     let explainer = Explainer::new(run, &BTreeSet::new());
     let Judgement { judged, expectations, audit } = judge(run, &services);
     let explained = judged.into_iter().enumerate().map(|(check, judged)| {
@@ -327,9 +338,15 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
             .as_ref()
             .and_then(Explainer::slowest_answers)
             .map(|(least, shares)| note_on_slowest(least, &shares));
-        all_notes = [mistakes.clone(), process_notes(run, &services, &checks), notes(run, &checks)].concat();
+        all_notes =
+            [mistakes.clone(), process_notes(run, &services, &checks), notes(run, &services, &checks)].concat();
         all_notes.extend(latency_note.clone());
         judged_histories = ServiceEvidence::exported(&services, checks.iter().map(|check| &check.finding));
+    }
+
+    let requested_figures = needs.only_figures.map(|names| run.figures_named(&services, names));
+    if requested_figures.is_none() {
+        run.figures(&services);
     }
 
     let spared_by_chaos = spared_by_chaos(run.scenario).collect();
@@ -403,10 +420,11 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, s
         chaos: finished.draws.description,
         recording: finished.recording,
         final_reads: finished.final_reads,
-        unavailable_by_design: finished.unavailable_by_design,
+        unavailable_by_design: finished.unavailable_by_design.into_inner().unwrap_or_default(),
         windows: finished.reported_windows,
         metrics: finished.metrics,
-        figures: finished.figures.into_inner().unwrap_or_default(),
+        figures: requested_figures.or(finished.figures.into_inner()).unwrap_or_default(),
+        only_figures: needs.only_figures,
         faults: finished.faults,
         census,
         ended_early: finished.ended_early.or(cancellation),

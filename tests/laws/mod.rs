@@ -23,6 +23,7 @@ mod lost_disks;
 mod measures;
 mod memory;
 mod muting;
+mod needs;
 mod neutral_values;
 mod noticing;
 mod objects;

@@ -287,7 +287,7 @@ fn restraint_of_probes(control: &Control, experiment: &Experiment) -> Vec<Goal> 
         let Some(health) = service.declaration.health().filter(|_| is_bystander) else { continue };
         let name = &service.name;
 
-        if health.liveness.is_some() && control.run.count(name, "restarts") == 0 {
+        if health.liveness.is_some() && control.run.count(index, "restarts") == 0 {
             let written = json!({ "of": name, "figure": { "name": "restarts", "at_most": 0 } });
             goals.push(Goal::check(written, Concern::Figure, Purpose::NoKills(index)));
         }

@@ -124,8 +124,9 @@ pub(super) fn mechanism(finding: &Finding) -> Mechanism {
 fn parked_messages(control: &Control, run: &Observation, finding: &Finding) -> Option<u64> {
     let services = &control.facts().services;
     let is_unread = |name: &str| services.iter().any(|queue| queue.name == name && queue.consumers.is_empty());
-    let parking = services.iter().filter(|queue| queue.declaration.dead_letters_to().is_some_and(is_unread));
-    let parked = parking.map(|queue| run.count(&queue.name, DEAD_LETTERS)).sum();
+    let parking =
+        services.iter().enumerate().filter(|(_, queue)| queue.declaration.dead_letters_to().is_some_and(is_unread));
+    let parked = parking.map(|(queue, _)| run.count(queue, DEAD_LETTERS)).sum();
 
     let Measure::Count(missing) = finding.measured?.value else { return None };
     (mechanism(finding) != Mechanism::Doubled && (1..=parked).contains(&missing)).then_some(parked)

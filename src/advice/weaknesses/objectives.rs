@@ -110,9 +110,9 @@ pub(super) fn backlogs<'a>(
 ) -> impl Iterator<Item = (usize, &'static str, u64)> {
     facts.services.iter().enumerate().filter(|(_, service)| service.is_used).filter_map(|(index, service)| {
         if service.declaration.group().is_some() {
-            Some((index, "lag", run.count(&service.name, "lag")))
+            Some((index, "lag", run.count(index, "lag")))
         } else if service.declaration.group_source.is_none() && !service.consumers.is_empty() {
-            Some((index, "waiting", run.count(&service.name, "most_waiting")))
+            Some((index, "waiting", run.count(index, "most_waiting")))
         } else {
             None
         }

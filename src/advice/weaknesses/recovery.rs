@@ -130,7 +130,7 @@ fn overloaded_service(control: &Control, run: &Observation) -> Option<usize> {
     let pressures = services.filter_map(|(index, service)| {
         let loads = || run.loads.iter().filter(|load| service.nodes.contains(&(load.node.0 as usize)));
         let is_saturated = loads().any(|load| load.busy_share() > Some(BILLION / 100 * 95))
-            || run.count(&service.name, "refused_connections") > 0;
+            || run.count(index, "refused_connections") > 0;
         let has_line = loads().any(|load| seconds(load.own_backlog.1) > LONG_LINE * measured);
         (is_saturated || has_line).then_some((is_saturated, service.upstream.len(), index))
     });

@@ -1,13 +1,14 @@
 //! Makes the runs of the search, and keeps the part of each that its questions read.
 
+use std::cell::Cell;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use partita_check::finding::Finding;
-use partita_check::{Class, Figure, Phase, Quantity, Subject, Verdict};
-use partita_host::ReplicaLoad;
+use partita_check::{Class, Phase, Quantity, Subject, Verdict};
+use partita_host::{GROUP_LAG, REFUSED_CONNECTIONS, ReplicaLoad};
 use partita_kernel::Span;
-use partita_scenario::settings::design::{Concern, DesignFacts};
-use partita_scenario::{Check, Document, Needs, Registry, Run, RunError, Scenario};
+use partita_scenario::settings::design::{Concern, DEAD_LETTERS, DesignFacts};
+use partita_scenario::{Check, Document, Needs, Registry, Run, RunError, Scenario, SharedStarts};
 use serde_json::Value;
 
 use super::goal::{Goal, GoalKind};
@@ -18,6 +19,18 @@ use super::timeline::{Timeline, seconds};
 /// A run may have this many times the events of the healthy design, and this many more.
 const STORM_FACTOR: f64 = 100.0;
 const SPARE_EVENTS: f64 = 2e6;
+
+/// The figures of services that a review reads.
+const COUNTS: [&str; 5] = [DEAD_LETTERS, GROUP_LAG, REFUSED_CONNECTIONS, "most_waiting", "restarts"];
+
+thread_local! {
+    static STARTS: Cell<SharedStarts> = Cell::default();
+}
+
+/// Frees the starts that the runs on this thread have shared.
+pub(super) fn forget_starts() {
+    STARTS.take();
+}
 
 pub(super) struct Runner {
     pub(super) facts: DesignFacts,
@@ -41,7 +54,8 @@ pub(super) struct Observation {
     pub(super) breakdown: Option<Check>,
     pub(super) had_effect: bool,
     pub(super) loads: Vec<ReplicaLoad>,
-    figures: Vec<Figure>,
+    /// The [`COUNTS`] of each service.
+    counts: Vec<[u64; COUNTS.len()]>,
     pub(super) events: u64,
 }
 
@@ -145,10 +159,12 @@ impl Runner {
     pub(super) fn observe(&self, setup: Setup, needs: Needs<'_>) -> Result<(Observation, Run), Obstacle> {
         let setup = self.with_whole_load(setup);
         let scenario = self.scenario(&setup)?;
-        let mut run = self.counted(|| scenario.run_with(setup.seed, needs))?;
+        let needs = Needs { only_figures: Some(&COUNTS), ..needs };
 
-        let figures = std::mem::take(&mut run.figures);
-        let events = run.events + run.epilogue_events;
+        let mut starts = STARTS.take();
+        let run = self.counted(|| starts.run(&scenario, setup.seed, needs));
+        STARTS.set(starts);
+        let run = run?;
 
         // The checks that Partita adds by itself follow those of the goals.
         let of_goals = run.by_expectation();
@@ -165,11 +181,20 @@ impl Runner {
             breakdown,
             had_effect: run.faults.iter().all(|fault| fault.touched > 0),
             loads: run.replica_loads.clone(),
-            figures,
-            events,
+            counts: self.facts.services.iter().map(|service| counts_of(&run, &service.name)).collect(),
+            events: run.events + run.epilogue_events,
         };
         Ok((observation, run))
     }
+}
+
+/// A service that has no such figure has counted nothing.
+fn counts_of(run: &Run, service: &str) -> [u64; COUNTS.len()] {
+    let subject = Subject::Service(service.to_owned());
+    COUNTS.map(|name| match run.figure(&subject, name) {
+        Some(Quantity::Count(count)) => count,
+        _ => 0,
+    })
 }
 
 /// Orders checks from the worst verdict to the best.
@@ -225,12 +250,9 @@ impl Observation {
         })
     }
 
-    /// Returns a count among the figures of a service.
-    pub(super) fn count(&self, service: &str, name: &str) -> u64 {
-        let is_meant = |it: &&Figure| it.name == name && matches!(&it.subject, Subject::Service(of) if of == service);
-        match self.figures.iter().find(is_meant).map(|figure| figure.quantity) {
-            Some(Quantity::Count(count)) => count,
-            _ => 0,
-        }
+    /// Returns one of the [`COUNTS`] of the service with this index.
+    pub(super) fn count(&self, service: usize, name: &str) -> u64 {
+        let place = COUNTS.iter().position(|&count| count == name);
+        self.counts[service][place.expect("a review requests the figures that it reads")]
     }
 }

@@ -25,7 +25,7 @@ use super::goal::{Level, Scope};
 use super::merge::{attribute_to_services, merged};
 use super::remarks::remarks;
 use super::result::{Doubt, Grade, Mechanism, Obstacle, Remark, Review, Weakness, WeaknessId};
-use super::runner::Runner;
+use super::runner::{Runner, forget_starts};
 use super::setup::Peaks;
 use super::timeline::seconds;
 use super::{bad_message, bad_requests, health, own_faults, short_hunt, table};
@@ -152,7 +152,10 @@ impl WeaknessSearch {
         if let Some(conductor) = self.conductor() {
             conducted.extend(others.iter().map(|experiment| conductor.untested(experiment, Obstacle::Budget)));
         }
-        self.conclude(&conducted, accepted, pool, &mut watch)
+
+        let review = self.conclude(&conducted, accepted, pool, &mut watch);
+        forget_starts();
+        review
     }
 
     fn conductor(&self) -> Option<Conductor<'_>> {

@@ -5,7 +5,7 @@ use std::ops::Range;
 use partita_check::{Class, Phase, Verdict};
 use partita_kernel::Span;
 use partita_scenario::settings::design::Concern;
-use partita_scenario::{Run, RunOptions, Scenario};
+use partita_scenario::{Needs, Run, RunOptions, Scenario};
 use serde_json::{Value, json};
 
 use partita_explore::Failure;
@@ -93,7 +93,7 @@ pub(super) fn conduct(
 
     let mut seed = seeds(control, &goals).start;
     while seed < seeds(control, &goals).end {
-        let run = control.runner.counted(|| scenario.measure(seed))?;
+        let run = control.runner.counted(|| scenario.run_with(seed, Needs::VERDICT))?;
         *runs += 1;
 
         let refuted = refuted_goal(&scenario, &run).filter(|&place| place < goals.len());

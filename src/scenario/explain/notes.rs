@@ -9,6 +9,7 @@ use crate::judge::unfinished_work::work_in_words;
 use crate::lint::warnings;
 use crate::model::points::Switch;
 use crate::model::scenario::Scenario;
+use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 use crate::observe::rollouts::{UnfinishedRollout, unfinished_rollouts};
 use crate::run::life_cycles::{LifeCycle, LifeCycles};
@@ -24,7 +25,7 @@ use partita_store::{Crashes, Tolerance};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the notes on the faults, the settings and the replicas of a run.
-pub(crate) fn notes(run: &FinishedRun<'_>, checks: &[Check]) -> Vec<String> {
+pub(crate) fn notes(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>], checks: &[Check]) -> Vec<String> {
     let FinishedRun { scenario, simulation, .. } = run;
     let mut notes = Vec::from_iter(lost_failure_note(run, checks));
     notes.extend(stuck_calls_note(run, checks));
@@ -41,7 +42,7 @@ pub(crate) fn notes(run: &FinishedRun<'_>, checks: &[Check]) -> Vec<String> {
         )
     }));
     notes.extend(unfinished_rollouts(run).filter_map(|rollout| rollout_note(&rollout, simulation)));
-    notes.extend(run.figures().iter().filter_map(lost_locks_note));
+    notes.extend(run.figures(services).iter().filter_map(lost_locks_note));
     notes.extend(warnings::sentences(&scenario.warnings));
     notes.extend(chaos_note(run.unmuted_faults()));
     notes.extend(scenario.notes_on_unjudged_writes());

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use partita_check::finding::Finding;
-use partita_check::{Figure, Metrics, Phase, Traffic, Verdict, Windows};
+use partita_check::{Figure, Metrics, Phase, Quantity, Subject, Traffic, Verdict, Windows};
 use partita_fault::{FaultReport, Stage};
 use partita_host::{
     Census, End, Exchange, FutileSegment, NodeId, Point, Remark, ReplicaLoad, SentMessage, SpanTrees, TracedPayload,
@@ -54,6 +54,8 @@ pub struct Run {
     pub metrics: Metrics,
     /// Every named measurement, whatever the hypothesis asks.
     pub figures: Vec<Figure>,
+    /// The names of the [only figures](crate::Needs::only_figures) that the run has, if it lacks the others and `unavailable_by_design`.
+    pub(crate) only_figures: Option<&'static [&'static str]>,
     /// The report on each fault.
     pub faults: Vec<FaultReport>,
     /// The counts of messages by outcome.
@@ -209,6 +211,16 @@ impl Run {
 
 #[doc(hidden)]
 impl Run {
+    /// Returns a figure; `None` if its subject has none of that name.
+    ///
+    /// # Panics
+    /// If the run was made for [other figures](crate::Needs::only_figures).
+    #[must_use]
+    pub fn figure(&self, subject: &Subject, name: &str) -> Option<Quantity> {
+        assert!(self.only_figures.is_none_or(|names| names.contains(&name)), "the figure {name} was not requested");
+        self.figures.iter().find(|it| it.name == name && it.subject == *subject).map(|figure| figure.quantity)
+    }
+
     /// Divides the checks by their expectations, which are ordered by phase (`before`, `during`, `after`, `always`) and then
     /// as in the file. The list is empty if the run was not judged.
     #[must_use]

@@ -64,8 +64,9 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
             JudgedBy::Test(_) => judged.push(judge_test(run, clause).into()),
             JudgedBy::Assertions => judged.push(judge_assertions(run, clause).into()),
             JudgedBy::Exits(limit) => judged.push(exits::judge_exits(run, clause, limit.value).into()),
-            JudgedBy::Observations(judge) => judged
-                .push(in_each_window(run, clause, |windows| observations::assess(run, clause, &**judge, windows))),
+            JudgedBy::Observations(judge) => judged.push(in_each_window(run, clause, |windows| {
+                observations::assess(run, services, clause, &**judge, windows)
+            })),
         }
 
         for Judged { finding, lead } in &mut judged[earlier..] {

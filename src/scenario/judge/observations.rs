@@ -11,11 +11,18 @@ use crate::model::hypothesis::Clause;
 use crate::model::observations::{Assessment, Judge, Observations};
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
+use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 use crate::observe::load::{LoadWindow, Named};
 
 /// Runs a judge on the observations of a clause's subject.
-pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, windows: &Windows) -> Judged {
+pub(crate) fn assess(
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
+    clause: &Clause,
+    judge: &dyn Judge,
+    windows: &Windows,
+) -> Judged {
     let FinishedRun { scenario, recording, batches, .. } = run;
     let (Clause { phase, what, .. }, whole) = (clause, &recording.history);
     let callers = CallerFilter::of(scenario, clause);
@@ -37,7 +44,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, 
         phase: *phase,
         windows,
         history: &history,
-        figures: run.figures(),
+        figures: &|| run.figures(services),
         counts: &counts,
         batches,
         largest_lag: &|| load.largest_lag_among(callers.named),

@@ -24,8 +24,8 @@ pub struct Observations<'a> {
     pub(crate) windows: &'a Windows,
     /// Returns the history of the subject, which is made on first use.
     pub(crate) history: &'a dyn Fn() -> &'a History,
-    /// The figures of all subjects.
-    pub(crate) figures: &'a [Figure],
+    /// Returns the figures of all subjects, which are computed on first use.
+    pub(crate) figures: &'a dyn Fn() -> &'a [Figure],
     /// The counts that clients and services declare.
     pub(crate) counts: &'a [(Subject, &'a str)],
     /// The batch jobs of all clients.
@@ -128,7 +128,7 @@ impl<'a> Observations<'a> {
 
     /// Returns the figures of all subjects, and after them a zero for each declared count.
     pub(crate) fn all_figures(&self) -> impl Iterator<Item = (&'a Subject, &'a str, Quantity)> + use<'a> {
-        let measured = self.figures.iter().map(|figure| (&figure.subject, figure.name, figure.quantity));
+        let measured = (self.figures)().iter().map(|figure| (&figure.subject, figure.name, figure.quantity));
         measured.chain(self.counts.iter().map(|(subject, name)| (subject, *name, Quantity::Count(0))))
     }
 }

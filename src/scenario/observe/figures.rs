@@ -1,32 +1,50 @@
 //! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
-use partita_check::{Figure, Phase, Quantity, load_figures, performance_figures};
+use partita_check::{Figure, FigureSpec, Phase, Quantity, load_figures, performance_figures};
+use partita_host::GROUP_LAG;
 
 use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
+use crate::observe::gauges::RESTARTS;
 use crate::observe::{batches, elections, endpoints, measures, outages};
 use crate::run::ending::Moment;
 
 impl FinishedRun<'_> {
-    /// Computes the figures. They share the evidence with the checks, since it caches the histories of the services.
-    pub(crate) fn measure(&self, services: &[ServiceEvidence<'_>]) {
-        self.figures.get_or_init(|| self.all_figures(services));
+    /// Returns all figures, which are computed on first use. They share the evidence with the checks, since it caches the histories of
+    /// the services.
+    pub(crate) fn figures(&self, services: &[ServiceEvidence<'_>]) -> &[Figure] {
+        self.figures.get_or_init(|| self.all_figures(services))
+    }
+
+    /// Returns the figures with these names. The counts of the host take no pass over the histories of the services.
+    pub(crate) fn figures_named(&self, services: &[ServiceEvidence<'_>], names: &[&str]) -> Vec<Figure> {
+        let mut figures = if names.is_empty() {
+            Vec::new()
+        } else if names.iter().all(|name| is_count_of_host(name)) {
+            self.figures_of_host()
+        } else {
+            self.figures(services).to_vec()
+        };
+        figures.retain(|figure| names.contains(&figure.name));
+        figures
+    }
+
+    fn figures_of_host(&self) -> Vec<Figure> {
+        let mut figures = measures::figures(&self.load_in(Phase::Always), &self.guards);
+        figures.extend(self.worked_life_cycles().figures(self.scenario, self.ending.state(Moment::Worked).at));
+        figures
     }
 
     /// Computes all figures. Their order is the column order of a sweep, so a new source of figures must be added last.
     fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
         let Self { scenario, simulation, recording, reported_windows: windows, metrics, .. } = self;
         let (history, now) = (self.history(), simulation.now());
-        let mut figures = load_figures(
-            metrics,
-            history,
-            windows,
-            scenario.clients.len(),
-            (&self.unavailable_by_design, &self.overdue),
-        );
-        figures.extend(measures::figures(&self.load_in(Phase::Always), &self.guards));
-        figures.extend(self.worked_life_cycles().figures(scenario, self.ending.state(Moment::Worked).at));
+        let by_design = self
+            .unavailable_by_design
+            .get_or_init(|| self.reach.unavailable_by_design(scenario, recording, self.ending.sealed.at));
+        let mut figures = load_figures(metrics, history, windows, scenario.clients.len(), (by_design, &self.overdue));
+        figures.extend(self.figures_of_host());
         figures.extend(endpoints::figures(scenario, recording, windows));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
@@ -58,4 +76,10 @@ impl FinishedRun<'_> {
         }
         figures
     }
+}
+
+/// Whether all figures of this name are among [those of the host](FinishedRun::figures_of_host).
+fn is_count_of_host(name: &str) -> bool {
+    let is_counted_by_nodes = FigureSpec::named(name).is_some_and(|row| row.counted_by.is_some());
+    is_counted_by_nodes || [GROUP_LAG, RESTARTS, "most_waiting"].contains(&name)
 }

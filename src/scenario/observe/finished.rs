@@ -85,13 +85,13 @@ pub(crate) struct FinishedRun<'a> {
     /// The windows of figures and reports, whose `during` has the faults from their start, and whose `after` follows the last one.
     pub(crate) reported_windows: Windows,
     pub(crate) metrics: Metrics,
-    /// For each operation: whether the faults made an answer impossible.
-    pub(crate) unavailable_by_design: Vec<bool>,
+    /// For each operation: whether the faults made an answer impossible. It is computed with the figures.
+    pub(crate) unavailable_by_design: OnceCell<Vec<bool>>,
     /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
     pub(crate) overdue: Vec<(u32, Time)>,
     pub(crate) guards: Vec<GuardUse>,
     pub(crate) batches: Vec<BatchProgress<'a>>,
-    /// Empty until [`Self::measure`] is called.
+    /// Empty until [`Self::figures`] is called.
     pub(crate) figures: OnceCell<Vec<Figure>>,
 }
 
@@ -133,7 +133,7 @@ impl<'a> FinishedRun<'a> {
             final_reads: final_reads.len(),
             final_reads_start,
             metrics: Metrics::of(&recording.history, &windows, Phase::Always),
-            unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
+            unavailable_by_design: OnceCell::new(),
             batches: batches::progress(scenario, &recording, now),
             figures: OnceCell::new(),
             system_calls: active.processes.as_ref().map_or(0, |it| it.system_calls()),
@@ -205,10 +205,6 @@ impl<'a> FinishedRun<'a> {
     /// Returns the simulation with the work that was done in time.
     pub(crate) fn settled_simulation(&self) -> &Simulation {
         if self.ending.has_deadline { &self.simulation } else { self.worked_simulation() }
-    }
-
-    pub(crate) fn figures(&self) -> &[Figure] {
-        self.figures.get().map_or(&[], Vec::as_slice)
     }
 
     pub(crate) const fn history(&self) -> &History {

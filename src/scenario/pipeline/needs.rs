@@ -8,11 +8,12 @@ use partita_host::OptionalRecords;
 use partita_kernel::{Span, Time};
 
 use crate::model::scenario::Scenario;
+use crate::run::active::ActiveRun;
 
 /// The page of a run with more records shows a window of them. Up to this length it shows a sample of the whole trace.
 const LONGEST_TRACE_OF_PAGE: usize = 1_500_000;
 
-/// What the caller of [`Scenario::run_with`] needs, besides the verdict and the figures.
+/// What the caller of [`Scenario::run_with`] needs, besides the verdict.
 #[derive(Clone, Copy)]
 pub struct Needs<'a> {
     /// Whether the run has its notes and its resolved scenario. Causes also need `requests`.
@@ -40,6 +41,9 @@ pub struct Needs<'a> {
     /// The names of the only checks that will be read. The run skips its epilogue if that cannot change any of them, and the checks
     /// of the final state are then inconclusive if something is open.
     pub only_checks: Option<&'a [&'a str]>,
+    /// The names of the only figures that will be read, through [`Run::figure`](crate::Run::figure). The run computes others only as
+    /// far as its checks need them.
+    pub only_figures: Option<&'static [&'static str]>,
     /// Whether a run that is cancelled is returned as far as it came, instead of an error.
     pub accepts_cancelled_run: bool,
     /// Gets the simulated time as the run advances.
@@ -64,10 +68,14 @@ impl Needs<'_> {
         requires_records: false,
         formats_labels: false,
         only_checks: None,
+        only_figures: None,
         accepts_cancelled_run: false,
         watch: &|_| (),
         is_simulating: |_| (),
     };
+
+    /// Only the verdict and its checks.
+    pub const VERDICT: Self = Self { only_figures: Some(&[]), ..Self::FIGURES };
 
     /// The figures and the trees of all requests, which count towards the memory limit.
     pub const REQUESTS: Self = Self { requests: true, requires_records: true, ..Self::FIGURES };
@@ -85,8 +93,30 @@ impl Needs<'_> {
         self.page || self.export
     }
 
+    /// Whether the run records or samples anything beyond what its verdict and its figures need.
+    pub(super) const fn has_optional_records(self) -> bool {
+        self.explanations
+            || self.requests
+            || self.has_trace()
+            || self.script
+            || self.series.is_some()
+            || self.requires_records
+            || self.formats_labels
+    }
+
+    /// Tells the host and the clients which records to keep, before the first step.
+    pub(super) fn choose_records(self, active: &mut ActiveRun<'_>) {
+        active.simulation.keep_records(self.records(active.scenario));
+        active.simulation.keep_misuse(self.explanations);
+
+        let is_tour = active.scenario.tour.is_some();
+        if !(is_tour || self.requests || self.script || self.explanations && self.has_trace()) {
+            active.load.omit_details();
+        }
+    }
+
     /// Returns the records that the host keeps for the scenario that the seed has drawn.
-    pub(super) fn records(self, scenario: &Scenario) -> OptionalRecords {
+    fn records(self, scenario: &Scenario) -> OptionalRecords {
         OptionalRecords {
             requests: self.requests,
             calls_with_requests: self.requests && self.explanations && scenario.explains_by_calls(),

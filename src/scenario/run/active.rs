@@ -150,9 +150,28 @@ impl RunStage {
 impl<'a> ActiveRun<'a> {
     pub(crate) fn new(
         scenario: &'a Scenario,
+        simulation: Simulation,
+        seed: u64,
+        chaos: Option<DrawnChaos>,
+    ) -> Result<Self, RunError> {
+        Self::begin(scenario, simulation, seed, chaos, true)
+    }
+
+    /// Returns a run whose faults and end are not scheduled yet, for [`Self::run_start`].
+    pub(crate) fn without_schedule(
+        scenario: &'a Scenario,
+        simulation: Simulation,
+        seed: u64,
+    ) -> Result<Self, RunError> {
+        Self::begin(scenario, simulation, seed, None, false)
+    }
+
+    fn begin(
+        scenario: &'a Scenario,
         mut simulation: Simulation,
         seed: u64,
         chaos: Option<DrawnChaos>,
+        has_schedule: bool,
     ) -> Result<Self, RunError> {
         let settings = scenario.clients.iter().map(|client| client_settings(scenario, client)).collect();
         let mut load = Load::new(settings, seed).map_err(RunError::Load)?;
@@ -223,13 +242,19 @@ impl<'a> ActiveRun<'a> {
         let stage = if scenario.tour.is_some() {
             load.stop_at(Time::MAX);
             (0..scenario.clients.len() as u32).for_each(|client| load.send_on_demand(client));
-            simulation.plan_periods(&[], [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
+            plan_periods(scenario, &[], &mut simulation);
             RunStage::Tour { next_look: Time::ZERO }
-        } else {
+        } else if has_schedule {
+            plan_end_of_warm_up(scenario, &mut simulation);
             plan_end_of_load(scenario, &mut simulation);
             RunStage::Load
+        } else {
+            load.stop_at(Time::MAX);
+            RunStage::Load
         };
-        injector.schedule(&mut simulation);
+        if has_schedule {
+            injector.schedule(&mut simulation);
+        }
         load.schedule(&mut simulation);
         let life_cycles = LifeCycles::begin(scenario, &drained, seed, &mut simulation);
         let reach = Reach::new(&simulation, scenario);
@@ -267,7 +292,38 @@ impl<'a> ActiveRun<'a> {
         self.drain_deadline = self.scenario.drain_deadline();
         self.load.stop_at(Time::ZERO + duration);
         self.stage = RunStage::Load;
+        plan_end_of_warm_up(self.scenario, &mut self.simulation);
         plan_end_of_load(self.scenario, &mut self.simulation);
+    }
+
+    /// Simulates all events before the first fault of a run without a schedule, and returns whether the run goes on.
+    pub(crate) fn run_start(&mut self, first_fault: Time, is_simulating: fn(bool)) -> bool {
+        if Time::ZERO + self.scenario.warm_up < first_fault {
+            plan_end_of_warm_up(self.scenario, &mut self.simulation);
+        }
+
+        let last = Time::from_nanos(first_fault.as_nanos() - 1);
+        loop {
+            is_simulating(true);
+            let step = self.simulation.run_until(last);
+            is_simulating(false);
+
+            let Some(step) = step else { return true };
+            if self.follow(step).is_some() {
+                return false;
+            }
+        }
+    }
+
+    /// Schedules the faults and the end of a run that has got to its first fault without them.
+    pub(crate) fn schedule_after_start(&mut self, first_fault: Time) {
+        let Self { scenario, simulation, .. } = self;
+        if Time::ZERO + scenario.warm_up >= first_fault {
+            plan_end_of_warm_up(scenario, simulation);
+        }
+        plan_end_of_load(scenario, simulation);
+        self.injector.schedule(simulation);
+        self.load.stop_at(Time::ZERO + scenario.duration);
     }
 
     /// Keeps as little as possible, for a repeat of a run that will not be judged.
@@ -548,10 +604,17 @@ impl<'a> ActiveRun<'a> {
     }
 }
 
+fn plan_periods(scenario: &Scenario, starts: &[Time], simulation: &mut Simulation) {
+    simulation.plan_periods(starts, [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
+}
+
+fn plan_end_of_warm_up(scenario: &Scenario, simulation: &mut Simulation) {
+    plan_periods(scenario, &[Time::ZERO + scenario.warm_up], simulation);
+}
+
 fn plan_end_of_load(scenario: &Scenario, simulation: &mut Simulation) {
     let end = Time::ZERO + scenario.duration;
-    let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
-    simulation.plan_periods(&window_ends, [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
+    plan_periods(scenario, &[end, end + Span::from_nanos(1)], simulation);
     simulation.note_last_work_from(end);
     simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
 }

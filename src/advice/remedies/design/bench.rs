@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use partita_check::{Class, Verdict};
 use partita_kernel::{Arrange, stable_hash_str};
-use partita_scenario::{Document, Guarantee, Needs, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Document, Guarantee, Needs, Registry, Run, RunError, RunOptions, Scenario, SharedStarts};
 
 use crate::remedies::avoided::Avoided;
 use crate::remedies::budget::SearchBudget;
@@ -86,6 +86,7 @@ pub(super) struct Bench<'a> {
     cancelled_runs: Cell<u64>,
     outcomes: RefCell<BTreeMap<RunKey, Option<Rc<Outcome>>>>,
     failing_seeds: RefCell<BTreeMap<(u64, String), Option<u64>>>,
+    starts: RefCell<SharedStarts>,
 }
 
 impl<'a> Bench<'a> {
@@ -111,6 +112,7 @@ impl<'a> Bench<'a> {
             cancelled_runs: Cell::default(),
             outcomes: RefCell::default(),
             failing_seeds: RefCell::default(),
+            starts: RefCell::default(),
         };
 
         let file = bench.healthy.file_for(&bench.original);
@@ -190,7 +192,7 @@ impl<'a> Bench<'a> {
 
         let scenario = self.read(file)?;
         let scenario = if is_detailed { scenario.audited() } else { scenario };
-        let run = self.counted(|| scenario.measure(seed));
+        let run = self.counted(|| self.starts.borrow_mut().measure(&scenario, seed));
         if self.note_cancellation() {
             return None;
         }
@@ -364,7 +366,7 @@ impl<'a> Bench<'a> {
         let Some(scenario) = self.read(&file) else { return Some(witness.seed) };
 
         let hunt = |seed| {
-            let run = scenario.measure(seed).ok()?;
+            let run = scenario.run_with(seed, Needs::VERDICT).ok()?;
             let mut refuted =
                 run.checks.iter().filter(|it| matches!(it.verdict.class(), Some(Class::Safety | Class::Crash)));
             Some((run.events, refuted.any(|it| it.finding.check == check)))

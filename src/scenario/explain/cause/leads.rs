@@ -1,7 +1,7 @@
 //! Follows the lead of a finding to its causes.
 
 use partita_check::finding::Finding;
-use partita_check::{Expectation, FigureSpec, Quantity, Subject};
+use partita_check::{Expectation, Figure, FigureSpec, Quantity, Subject};
 use partita_kernel::Time;
 
 use super::compensations::write_fate;
@@ -83,7 +83,8 @@ fn of_lead(
         Lead::Assessment(Suspect::BatchJob(client), _) => return diagnosis?.of_batch(&client),
         Lead::Assessment(Suspect::ConsumerGroup(service), _) => {
             let place = run.scenario.routes.place(&service)?;
-            Chain::from(diagnosis.and_then(|it| it.of_group_lag(place))).then(consumer_events(run, service))
+            Chain::from(diagnosis.and_then(|it| it.of_group_lag(place)))
+                .then(consumer_events(run.figures(services), service))
         }
         Lead::Assessment(Suspect::Figure(name), callers) => {
             let causes = diagnosis.and_then(|it| of_figure(services, it, &name, callers, finding));
@@ -206,11 +207,11 @@ fn partial_operation(
     causes.then(is_unfinished.then_some(WriteCause::Unfinished))
 }
 
-fn consumer_events(run: &FinishedRun<'_>, service: String) -> Option<MessageCause> {
+fn consumer_events(figures: &[Figure], service: String) -> Option<MessageCause> {
     let subject = Subject::Service(service.clone());
     let mut counts = Vec::new();
     for (name, event) in CONSUMER_EVENTS {
-        let figure = run.figures().iter().find(|it| it.name == name && it.subject == subject);
+        let figure = figures.iter().find(|it| it.name == name && it.subject == subject);
         if let Some(Quantity::Count(count @ 1..)) = figure.map(|figure| figure.quantity) {
             counts.push((event, count));
         }

@@ -51,12 +51,17 @@ impl ServiceEvidence<'_> {
         let progress = LazyCell::new(|| self.progress_of_jobs(&workers));
         let mut sinks = BTreeMap::new();
         let mut seen = BTreeSet::new();
+        let has_stores = !self.scenario.routes.stores(self.place()).is_empty();
 
         let mut entries = Vec::new();
         for write in part.acknowledged_writes() {
-            let Some(key) = part.key_of(write).filter(|&key| seen.insert(key) && self.is_required(key)) else {
+            let Some(key) = part.key_of(write) else { continue };
+
+            // If there are stores, their writes are the evidence, and a job that is done needs no entry.
+            let is_done = done_in_time.contains(&key);
+            if has_stores && is_done || !seen.insert(key) || !self.is_required(key) {
                 continue;
-            };
+            }
 
             let request = &part.history().operations[write].request;
             let asked = RoutedRequest { request: request.clone(), endpoint: endpoints.get(&key).copied() };
@@ -65,13 +70,11 @@ impl ServiceEvidence<'_> {
                 .or_insert_with(|| self.scenario.sinks(consumers, &asked));
             let Some(sinks) = sinks else { continue };
 
-            let fate = match done_in_time.contains(&key) {
+            let fate = match is_done {
                 true => None,
                 false => part.fate_of_job(write, progress.arrival(key, sinks), &progress.route),
             };
-
-            // If there are stores, their writes are the evidence, and a job that is done needs no entry.
-            let fate = fate.or_else(|| self.scenario.routes.stores(self.place()).is_empty().then_some(Fate::Kept));
+            let fate = fate.or((!has_stores).then_some(Fate::Kept));
             entries.extend(fate.map(|fate| LedgerEntry { write, store: None, fate }));
         }
         if entries.is_empty() {
