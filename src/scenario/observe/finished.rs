@@ -88,13 +88,13 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) metrics: Metrics,
     /// The outages among the operations that were due before the end of the folded ones.
     pub(crate) folded_outages: Option<OutageScans>,
-    /// For each operation: whether the faults made an answer impossible.
-    pub(crate) unavailable_by_design: Vec<bool>,
+    /// For each operation: whether the faults made an answer impossible. It is computed with the figures.
+    pub(crate) unavailable_by_design: OnceCell<Vec<bool>>,
     /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
     pub(crate) overdue: Vec<(u32, Time)>,
     pub(crate) guards: Vec<GuardUse>,
     pub(crate) batches: Vec<BatchProgress<'a>>,
-    /// Empty until [`Self::measure`] is called.
+    /// Empty until [`Self::figures`] is called.
     pub(crate) figures: OnceCell<Vec<Figure>>,
 }
 
@@ -141,7 +141,7 @@ impl<'a> FinishedRun<'a> {
                 Phase::Always,
             ),
             folded_outages: None,
-            unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
+            unavailable_by_design: OnceCell::new(),
             batches: batches::progress(scenario, &recording, now),
             figures: OnceCell::new(),
             system_calls: active.processes.as_ref().map_or(0, |it| it.system_calls()),
@@ -213,10 +213,6 @@ impl<'a> FinishedRun<'a> {
     /// Returns the simulation with the work that was done in time.
     pub(crate) fn settled_simulation(&self) -> &Simulation {
         if self.ending.has_deadline { &self.simulation } else { self.worked_simulation() }
-    }
-
-    pub(crate) fn figures(&self) -> &[Figure] {
-        self.figures.get().map_or(&[], Vec::as_slice)
     }
 
     pub(crate) const fn history(&self) -> &History {
