@@ -32,7 +32,7 @@ fn the_corners_of_sockets_signals_timers_and_files_are_those_of_linux() {
 
 #[test]
 fn the_flags_and_options_of_the_man_pages_are_those_of_linux() {
-    assert_as_on_linux("corners", 0, 22);
+    assert_as_on_linux("corners", 0, 23);
 }
 
 #[test]

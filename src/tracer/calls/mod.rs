@@ -15,6 +15,7 @@ mod polling;
 mod proc_files;
 mod processes;
 pub mod scheduling;
+mod small_transfers;
 mod system;
 mod time;
 mod timers;

@@ -9,7 +9,7 @@ use syscalls::Sysno;
 
 use super::call::{Call, Outcome};
 use super::system::MOST_RANDOM_BYTES;
-use super::{Descriptor, DescriptorKind};
+use super::{Descriptor, DescriptorKind, small_transfers};
 use crate::failure::{Errno, Failure, Result, Unsupported, error_result, fail, forwarded, refuse};
 use crate::machine::Machine;
 use crate::machine::clock::Deadline;
@@ -84,7 +84,12 @@ impl Machine {
                     count => call.fill_buffers(&count.to_le_bytes()),
                 };
             }
-            DescriptorKind::Tcp(id) => self.network.check_read(id, call.message_flags())?,
+            DescriptorKind::Tcp(id) => {
+                self.network.check_read(id, call.message_flags())?;
+                if let Some(result) = small_transfers::receive(call, &descriptor)? {
+                    return self.network.finish_read(id, call, result).map(Outcome::Answer);
+                }
+            }
             DescriptorKind::Udp | DescriptorKind::LocalSocket | DescriptorKind::Other => {}
         }
 
@@ -133,6 +138,9 @@ impl Machine {
                 return self.block_on(call, &descriptor, libc::POLLOUT);
             }
             DescriptorKind::LocalSocket => self.check_local_destination(call)?,
+            DescriptorKind::Tcp(_) if let Some(count) = small_transfers::send_bytes(call, &descriptor) => {
+                return continue_transfer(call, &descriptor, count);
+            }
             DescriptorKind::Tcp(_) | DescriptorKind::Other => {}
         }
 

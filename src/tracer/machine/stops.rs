@@ -55,7 +55,7 @@ impl Stops {
 
     /// Reaps the orphans that have ended, and forgets the statuses of threads that are gone.
     pub fn reap_orphans(&mut self) {
-        while let Ok(Some(_)) = sys::wait_for_any(libc::WNOHANG) {}
+        while let Ok(Some(_)) = sys::wait_for(sys::ANY_THREAD, libc::WNOHANG) {}
         self.early.clear();
     }
 }
@@ -88,9 +88,12 @@ impl Machine {
             return Ok(status);
         }
 
-        // The first thread of a process is reported only after the others, so the wait has to accept all.
+        // The first thread of a process is reported only after the others, so its wait has to accept all. Any other wait names its
+        // thread, which spares the kernel a search through all of them.
+        let is_secondary = self.threads.get(&tracee).is_some_and(|thread| thread.process != tracee.0);
+        let wanted = if is_secondary { tracee.0 } else { sys::ANY_THREAD };
         loop {
-            match sys::wait_for_any(0) {
+            match sys::wait_for(wanted, 0) {
                 Ok(Some((pid, status))) if pid == tracee.0 => return Ok(status),
                 Ok(Some((pid, status))) => self.stops.early.entry(Tracee(pid)).or_default().push_back(status),
                 Ok(None) => {}

@@ -56,7 +56,7 @@ pub fn become_init() -> io::Result<()> {
     }
 
     if sys::fork()?.is_some() {
-        while sys::wait_for_any(0).is_err_and(|error| error.kind() == io::ErrorKind::Interrupted) {}
+        while sys::wait_for(sys::ANY_THREAD, 0).is_err_and(|error| error.kind() == io::ErrorKind::Interrupted) {}
         sys::exit(0);
     }
     set_pdeathsig(Signal::SIGKILL)?;

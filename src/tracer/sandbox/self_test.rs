@@ -54,7 +54,7 @@ pub fn run() -> io::Result<()> {
 fn next_status() -> io::Result<i32> {
     const MOST_INTERRUPTIONS: u32 = 1_200;
     for _ in 0..MOST_INTERRUPTIONS {
-        if let Ok(Some((_, status))) = sys::wait_for_any(0) {
+        if let Ok(Some((_, status))) = sys::wait_for(sys::ANY_THREAD, 0) {
             return Ok(status);
         }
     }

@@ -20,6 +20,9 @@ use abi::{SignalAction, SignalInformation};
 
 pub type Pid = i32;
 
+/// The argument of [`wait_for`] that accepts every thread.
+pub const ANY_THREAD: Pid = -1;
+
 pub const PAGE_BYTES: u64 = 4_096;
 
 /// The real time between two looks of the watchdog.
@@ -55,11 +58,11 @@ pub fn fork() -> io::Result<Option<Pid>> {
     Ok((pid != 0).then_some(pid))
 }
 
-/// Waits for any thread to stop or end, and returns it with its status. The watchdog interrupts the wait.
-pub fn wait_for_any(flags: c_int) -> io::Result<Option<(Pid, c_int)>> {
+/// Waits for a thread to stop or end, and returns it with its status. The watchdog interrupts the wait.
+pub fn wait_for(thread: Pid, flags: c_int) -> io::Result<Option<(Pid, c_int)>> {
     let mut status = 0;
     // SAFETY: the pointer is valid for the call.
-    let pid = checked(unsafe { libc::waitpid(-1, &raw mut status, libc::__WALL | flags) }.into())? as Pid;
+    let pid = checked(unsafe { libc::waitpid(thread, &raw mut status, libc::__WALL | flags) }.into())? as Pid;
     Ok((pid != 0).then_some((pid, status)))
 }
 
