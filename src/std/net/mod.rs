@@ -5,6 +5,7 @@
 
 #![allow(missing_docs, reason = "hidden from users")]
 
+mod arrivals;
 mod blocking;
 mod epoll;
 mod glibc;
@@ -25,6 +26,7 @@ use partita_host::{Directory, FutileSegment, NodeId, Segment, TcpStack};
 use partita_tcp::Errno;
 use partita_tcp::stack::Stack;
 
+use arrivals::Arrivals;
 pub use blocking::BlockingThread;
 pub use glibc::note_polled_task;
 pub(crate) use glibc::watch_futex;
@@ -76,6 +78,7 @@ fn interned(text: &CStr) -> &'static CStr {
 #[derive(Debug)]
 struct Kernel {
     stack: Stack,
+    arrivals: Arrivals,
     process: Process,
 }
 
@@ -126,7 +129,11 @@ impl Machine {
     pub fn new(me: NodeId, name: &str, seed: u64) -> Self {
         Self {
             name: interned(&CString::new(name).unwrap_or_default()),
-            kernel: Mutex::new(Kernel { stack: Stack::new(me, seed), process: Process::default() }),
+            kernel: Mutex::new(Kernel {
+                stack: Stack::new(me, seed),
+                arrivals: Arrivals::default(),
+                process: Process::default(),
+            }),
             turns: Turns::of_this_run(),
         }
     }
@@ -177,20 +184,24 @@ impl Machine {
     pub fn take_wanted_sleep(&self) -> Option<Span> {
         self.kernel().process.wanted_sleep.take()
     }
-
-    /// Lets the stack act, and returns whether that has given the process its first pending event.
-    fn advance(&self, now: Time, act: impl FnOnce(&mut Stack)) -> bool {
-        let stack = &mut self.kernel().stack;
-        let was_quiet = stack.edges.is_empty();
-        stack.now = now;
-        act(stack);
-        was_quiet && !stack.edges.is_empty()
-    }
 }
 
 impl TcpStack for Machine {
     fn receive(&self, from: NodeId, segment: Segment, now: Time) -> bool {
-        self.advance(now, |stack| stack.receive(from, segment))
+        let Kernel { stack, arrivals, .. } = &mut *self.kernel();
+        let earlier_edges = stack.edges.len();
+        stack.now = now;
+        stack.receive(from, segment);
+
+        // A process with earlier edges has been woken already, and is paused or busy.
+        let has_news = stack.edges.len() > earlier_edges;
+        if !has_news || earlier_edges > 0 && !arrivals.is_gathering {
+            return false;
+        }
+
+        // Gathering would join the segments that the point `sockets.split` has cut.
+        arrivals.is_gathering = arrivals.count(now) && !stack.splitter.is_on;
+        !arrivals.is_gathering
     }
 
     fn futility_of(&self, segment: &Segment) -> Option<FutileSegment> {
@@ -198,12 +209,23 @@ impl TcpStack for Machine {
     }
 
     fn expire(&self, now: Time) -> bool {
-        self.advance(now, Stack::expire)
+        let Kernel { stack, arrivals, .. } = &mut *self.kernel();
+        let awaits_wakeup = std::mem::take(&mut arrivals.is_gathering) || stack.edges.is_empty();
+        stack.now = now;
+        stack.expire();
+        awaits_wakeup && !stack.edges.is_empty()
     }
 
     fn transmit(&self, now: Time, directory: &Directory, send: &mut dyn FnMut(NodeId, Segment)) -> Time {
-        let stack = &mut self.kernel().stack;
+        let Kernel { stack, arrivals, .. } = &mut *self.kernel();
         stack.now = now;
+
+        // Timers follow all deliveries of their instant, so this one ends the gathering. The answers then carry the acknowledgements.
+        // Another event, such as a request or a crash, may have taken the edges sooner.
+        arrivals.is_gathering &= !stack.edges.is_empty();
+        if arrivals.is_gathering {
+            return now;
+        }
         stack.transmit(&|replica| directory.is_listed(replica), send)
     }
 

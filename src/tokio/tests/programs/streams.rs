@@ -340,3 +340,50 @@ fn a_stream_delivers_everything_despite_loss_and_reordering() {
         assert_eq!(transfers(parts, seed).1, 20, "seed {seed}");
     }
 }
+
+/// Twenty connections send one byte each at 1 s, and again at 2 s. Returns the number of bytes that the server took in each wake-up.
+fn bytes_per_wakeup(parts: Json) -> Vec<usize> {
+    let steps = Arc::new(Mutex::new(String::new()));
+    let shared = Arc::clone(&steps);
+    let noting_server = move || {
+        let steps = Arc::clone(&shared);
+        async move {
+            let listener = TcpListener::bind("0.0.0.0:7").await.unwrap();
+            while let Ok((mut stream, _)) = listener.accept().await {
+                let steps = Arc::clone(&steps);
+                tokio::spawn(async move {
+                    while let Ok(byte) = stream.read_u8().await {
+                        // The yield lets every task read that the same wake-up has reached.
+                        steps.lock().unwrap().push('r');
+                        tokio::task::yield_now().await;
+                        steps.lock().unwrap().push(' ');
+                        stream.write_u8(byte).await.unwrap();
+                    }
+                });
+            }
+        }
+    };
+
+    let main = async || {
+        let mut streams = Vec::new();
+        for _ in 0..20 {
+            streams.push(connect().await.unwrap());
+        }
+        for start in [1_000, 2_000] {
+            until(start).await;
+            futures_util::future::try_join_all(streams.iter_mut().map(ping)).await.unwrap();
+            assert_eq!(now(), start + 2, "gathering takes no time");
+        }
+    };
+    result_of(main, |app| program(noting_server).register("server", alone(app.needs("server", |_| false))), parts);
+    steps.lock().unwrap().split_whitespace().map(str::len).collect()
+}
+
+#[test]
+fn only_a_crowd_of_segments_wakes_a_program_together() {
+    let mut parts = json!({ "services": { "app": { "app": {} }, "server": { "server": {} } } });
+    assert_eq!(bytes_per_wakeup(parts.clone()), [1, 1, 1, 1, 1, 1, 1, 1, 12, 20]);
+
+    parts["maybe"] = json!({ "sockets.split": "100%" });
+    assert_eq!(bytes_per_wakeup(parts), [1; 40]);
+}
