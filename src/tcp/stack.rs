@@ -3,6 +3,7 @@
 //! A connection within the machine uses the same segments as any other, but they arrive before the call of the process returns.
 
 use core::net::SocketAddr;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use partita_host::{FutileSegment, NodeId, Segment, SegmentContent};
@@ -99,8 +100,8 @@ pub struct Stack {
     dialled: u64,
     /// The connections that were ever accepted. Real sequence numbers keep a late SYN from opening one of them again.
     accepted: BTreeSet<u64>,
-    /// The ends that may have segments for another machine.
-    unflushed: BTreeSet<EndId>,
+    /// The ends that may have segments for another machine, in any order and perhaps repeated.
+    unflushed: Vec<EndId>,
     timers: BTreeSet<(Time, EndId)>,
     loopback: VecDeque<Segment>,
     outgoing: Vec<(NodeId, Segment)>,
@@ -120,7 +121,7 @@ impl Stack {
             ports_used: 0,
             dialled: 0,
             accepted: BTreeSet::new(),
-            unflushed: BTreeSet::new(),
+            unflushed: Vec::new(),
             timers: BTreeSet::new(),
             loopback: VecDeque::new(),
             outgoing: Vec::new(),
@@ -177,8 +178,8 @@ impl Stack {
 
         if end.route == Route::Local {
             self.flush(id);
-        } else {
-            self.unflushed.insert(id);
+        } else if self.unflushed.last() != Some(&id) {
+            self.unflushed.push(id);
         }
     }
 
@@ -381,7 +382,9 @@ impl Stack {
     }
 
     pub fn transmit(&mut self, is_listed: &dyn Fn(NodeId) -> bool, send: &mut dyn FnMut(NodeId, Segment)) -> Time {
-        while let Some(id) = self.unflushed.pop_first() {
+        self.unflushed.sort_unstable_by_key(|&id| Reverse(id));
+        self.unflushed.dedup();
+        while let Some(id) = self.unflushed.pop() {
             if let Some(end) = self.ends.get_mut(&id)
                 && end.route == Route::Undecided
             {

@@ -10,7 +10,7 @@ use libc::{EADDRINUSE, EAGAIN, EALREADY, EINPROGRESS, EINVAL, EISCONN, ENOTCONN,
 use partita_tcp::connection::State;
 use partita_tcp::names::address_of;
 use partita_tcp::options::{ONLY_IPV6, OptionName, Options, SHARES_PORT};
-use partita_tcp::stack::{EndId, Endpoint, Listener};
+use partita_tcp::stack::{EndId, Endpoint, Listener, Stack};
 
 use super::epoll::Epoll;
 use super::refusal::Refusal;
@@ -46,6 +46,10 @@ impl Socket {
         if self.is_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() }
     }
 
+    const fn stream(&self) -> Option<EndId> {
+        if let Some(Endpoint::Stream(id)) = self.endpoint { Some(id) } else { None }
+    }
+
     fn takes_ipv4(&self) -> bool {
         !self.is_ipv6 || self.options.number(ONLY_IPV6) == 0
     }
@@ -65,6 +69,15 @@ pub(super) struct Descriptors {
     pub(super) epoll: Epoll,
 }
 
+/// Returns the part of a read or a write that is done now. tokio waits for another edge after a short one.
+fn split(stack: &mut Stack, id: EndId, length: usize) -> usize {
+    let part = stack.splitter.split(length);
+    if part < length {
+        stack.edges.push_back(Endpoint::Stream(id));
+    }
+    part
+}
+
 impl Kernel {
     pub(super) fn socket(&mut self, fd: c_int) -> Result<&mut Socket, Errno> {
         if !self.process.descriptors.sockets.contains_key(&fd) {
@@ -74,7 +87,10 @@ impl Kernel {
     }
 
     fn stream(&mut self, fd: c_int, otherwise: Errno) -> Result<EndId, Errno> {
-        if let Some(Endpoint::Stream(id)) = self.socket(fd)?.endpoint { Ok(id) } else { Err(otherwise) }
+        let Some(socket) = self.process.descriptors.sockets.get(&fd) else {
+            return self.refuse(Refusal::SharedState);
+        };
+        socket.stream().ok_or(otherwise)
     }
 
     fn note_use(&mut self, fd: c_int) {
@@ -266,24 +282,18 @@ impl Kernel {
         self.stream(fd, EPIPE).map_or(0, |id| self.stack.ends[&id].connection.room())
     }
 
-    /// Returns the part of a read or a write that is done now. tokio waits for another edge after a short one.
-    fn split(&mut self, id: EndId, length: usize) -> usize {
-        let part = self.stack.splitter.split(length);
-        if part < length {
-            self.stack.edges.push_back(Endpoint::Stream(id));
-        }
-        part
-    }
-
     pub(super) fn read(&mut self, fd: c_int, most: usize, flags: c_int) -> Result<Vec<u8>, Errno> {
         self.check_flags(flags & !libc::MSG_PEEK)?;
-        let id = self.stream(fd, ENOTCONN)?;
+        let Some(socket) = self.process.descriptors.sockets.get_mut(&fd) else {
+            return self.refuse(Refusal::SharedState);
+        };
+        let id = socket.stream().ok_or(ENOTCONN)?;
         let peeks = flags & libc::MSG_PEEK != 0;
 
         let available = most.min(self.stack.ends[&id].connection.unread());
-        let peeked = self.socket(fd)?.peeked;
-        let length = self.split(id, available).max(peeked.min(available));
-        self.socket(fd)?.peeked = if peeks { peeked.max(length) } else { peeked.saturating_sub(length) };
+        let peeked = socket.peeked;
+        let length = split(&mut self.stack, id, available).max(peeked.min(available));
+        socket.peeked = if peeks { peeked.max(length) } else { peeked.saturating_sub(length) };
         if length < available {
             note_short_read(length, available);
         }
@@ -296,13 +306,13 @@ impl Kernel {
         self.check_flags(flags)?;
 
         // The runtime never sleeps, so its waker has nothing to do. mio panics if the waker fails.
-        if !self.process.descriptors.sockets.contains_key(&fd) {
+        let Some(socket) = self.process.descriptors.sockets.get(&fd) else {
             _ = self.check_runtime(fd);
             return Ok(bytes.len());
-        }
+        };
 
-        let id = self.stream(fd, EPIPE)?;
-        let length = self.split(id, bytes.len());
+        let id = socket.stream().ok_or(EPIPE)?;
+        let length = split(&mut self.stack, id, bytes.len());
         let result = self.stack.change(id, |connection| connection.write(&bytes[..length]));
         self.finish_call(fd, result)
     }

@@ -66,7 +66,11 @@ pub(super) fn note_short_read(length: usize, available: usize) {
 
 /// Notes the use of an endpoint. `known` is its description from an earlier use, and gets one that will not change any more.
 pub(super) fn note_use(stack: &Stack, endpoint: Endpoint, known: &mut Option<UsedSocket>) {
-    let used = known.unwrap_or_else(|| describe(stack, endpoint));
+    if known.is_some() {
+        return USED.set(*known);
+    }
+
+    let used = describe(stack, endpoint);
     if !matches!(endpoint, Endpoint::Stream(id) if stack.ends[&id].connection.state == State::Connecting) {
         *known = Some(used);
     }

@@ -44,7 +44,8 @@ fn send_bytes(fd: c_int, bytes: &[u8], flags: c_int) -> isize {
 fn send_gathered(fd: c_int, buffers: &[Buffer<In<u8>>], flags: c_int) -> isize {
     answer(|kernel| {
         let most = kernel.room(fd) + 1;
-        let mut bytes = Vec::new();
+        let length = buffers.iter().map(Buffer::length).fold(0, usize::saturating_add);
+        let mut bytes = Vec::with_capacity(most.min(length));
         for buffer in buffers {
             let offered = buffer.values();
             bytes.extend_from_slice(&offered[..offered.len().min(most - bytes.len())]);
