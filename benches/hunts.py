@@ -7,15 +7,21 @@ makes each measurement whose name contains WORD with both builds at once, so tha
 
 import json
 import os
+import re
+import shutil
 import subprocess
 import sys
 import tempfile
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
 EXAMPLES = Path(__file__).parent.parent / "examples/processes"
+
+KILL = "all processes are killed"
 
 Report = dict[str, Any]
 Figure = Callable[[Report, float], str]
@@ -51,15 +57,47 @@ MEASUREMENTS: dict[str, tuple[list[str], Figure]] = {
 }
 
 
-def hunt(program: str, arguments: list[str]) -> tuple[Report, float]:
+def hunt(program: str, arguments: list[str], folder: Path = EXAMPLES) -> tuple[Report, float]:
     """Returns the report of a hunt on one core, and the processor time of all its processes."""
     options = ["--set", "/faults=[]", "--programs", "programs", "--jobs", "1", "--format", "json"]
     with tempfile.TemporaryFile() as output:
         command = [os.path.abspath(program), "hunt", *arguments, *options]
-        process = subprocess.Popen(command, cwd=EXAMPLES, stdout=output, stderr=subprocess.DEVNULL)
+        process = subprocess.Popen(command, cwd=folder, stdout=output, stderr=subprocess.DEVNULL)
         usage = os.wait4(process.pid, 0)[2]
         output.seek(0)
         return json.load(output), usage.ru_utime + usage.ru_stime
+
+
+def prepare_journal(folder: Path) -> None:
+    """Puts journal.py in the place of Redis in fsync.json. With the swarm `deep`, a run has the faults of the same seed of a hunt."""
+    shutil.copytree(EXAMPLES / "programs", folder / "programs")
+    shutil.copytree(EXAMPLES / "programs/leveldb", folder / "programs/journal")
+    shutil.copy(Path(__file__).with_name("journal.py"), folder / "programs/journal/run")
+
+    scenario = json.loads((EXAMPLES / "fsync.json").read_text())
+    scenario |= {"services": {"store": {"process": {"program": "journal"}}}, "faults": [], "swarm": "deep"}
+    (folder / "journal.json").write_text(json.dumps(scenario))
+
+
+def crashes_inside_writes(program: str) -> str:
+    """Counts the crashes in the store's own log, because an old build reports no sites. Only the hunt is timed."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        prepare_journal(folder)
+        report, seconds = hunt(program, ["journal.json"], folder)
+
+        before_kills: Counter[str] = Counter()
+        for seed in range(report["runs"]):
+            options = ["--programs", "programs", "--seed", str(seed), "--out", str(seed)]
+            subprocess.run(
+                [os.path.abspath(program), "run", "journal.json", *options], cwd=folder, capture_output=True, check=False
+            )
+            marks = re.findall(f"append begins|repair begins|write ends|{KILL}", (folder / f"{seed}/logs/store-0.log").read_text())
+            before_kills.update(before for before, mark in pairwise(["", *marks]) if mark == KILL)
+
+    appends, repairs = before_kills["append begins"], before_kills["repair begins"]
+    shares = f"of {before_kills.total()} crashes, {appends} were in an append and {repairs} in a recovery"
+    return f"{rates(report, seconds)}, {(appends + repairs) * 60 / seconds:.0f} crashes inside a write; {shares}"
 
 
 def main(programs: list[str], word: str) -> None:
@@ -69,6 +107,11 @@ def main(programs: list[str], word: str) -> None:
                 results = list(pool.map(hunt, programs, [arguments] * len(programs)))
             for program, (report, seconds) in zip(programs, results, strict=True):
                 print(f"{name}, {program}: {figure(report, seconds)}", flush=True)
+
+    if word in "rate-journal":
+        with ThreadPoolExecutor() as pool:
+            for program, text in zip(programs, pool.map(crashes_inside_writes, programs), strict=True):
+                print(f"rate-journal, {program}: {text}", flush=True)
 
 
 if __name__ == "__main__":
