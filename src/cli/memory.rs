@@ -1,6 +1,7 @@
 //! What commands do about memory: they warn of a large run before it starts, and say which records it has left out.
 
 use std::borrow::Cow;
+use std::cell::LazyCell;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -12,8 +13,6 @@ use partita_scenario::{Folding, Needs, Run, Scenario};
 use super::ending::interrupted;
 use super::output::{CommandError, Output};
 use super::progress::watched;
-
-const REPEATING: &str = "repeating the run to find the causes";
 
 /// Prints the warning for the largest of some scenarios, if any has one.
 pub(super) fn warn<'s>(scenarios: impl IntoIterator<Item = &'s Scenario>, seed: u64, output: &mut Output<'_>) {
@@ -31,58 +30,36 @@ pub(super) fn run_within_limit(
     needs: Needs<'_>,
     output: &mut Output<'_>,
 ) -> Result<(Run, Duration), CommandError> {
-    if needs.requests {
-        return run_with_history(scenario, seed, needs, output);
-    }
-    let Cow::Owned(folded) = scenario.folded(Folding::SHORT_REPORT) else {
-        return run_with_history(scenario, seed, needs, output);
-    };
-
-    let (mut run, elapsed) = watched(&folded, seed, needs)?;
-    if run.verdict == Verdict::Holds
-        || run.ended_early == Some(End::MemorySpent)
-        || interrupted().load(Ordering::Relaxed)
-    {
-        return Ok((run, elapsed));
-    }
-
-    let forecast = quietly(|| scenario.forecast(seed));
-    if let Some(note) = forecast.note_on_hopeless_requests() {
-        run.note_missing_record(note);
-        return Ok((run, elapsed));
-    }
-    if forecast.is_long() {
-        output.hint(REPEATING);
-    }
-
-    // The folded run has its verdict even if the whole history does not fit.
-    let (explained, _) = watched(scenario, seed, Needs { requests: true, ..needs })?;
-    Ok((if explained.ended_early == Some(End::MemorySpent) { run } else { explained }, elapsed))
-}
-
-fn run_with_history(
-    scenario: &Scenario,
-    seed: u64,
-    needs: Needs<'_>,
-    output: &mut Output<'_>,
-) -> Result<(Run, Duration), CommandError> {
-    let forecast = quietly(|| scenario.forecast(seed));
-    if let Some(warning) = forecast.warning() {
+    let first = if needs.requests { Cow::Borrowed(scenario) } else { scenario.folded(Folding::SHORT_REPORT) };
+    let is_folded = matches!(first, Cow::Owned(_));
+    let forecast = LazyCell::new(|| quietly(|| scenario.forecast(seed)));
+    if !is_folded && let Some(warning) = forecast.warning() {
         output.hint(&format!("warning: {warning}"));
     }
 
-    let hopeless = forecast.note_on_hopeless_requests();
-    let requests = hopeless.is_none() && (needs.requests || !forecast.is_long());
-    let (mut run, elapsed) = watched(scenario, seed, Needs { requests, ..needs })?;
+    let requests = !is_folded && !forecast.has_hopeless_requests() && (needs.requests || !forecast.is_long());
+    let (mut run, elapsed) = watched(&first, seed, Needs { requests, ..needs })?;
 
     let is_judged = run.ended_early != Some(End::MemorySpent) && !interrupted().load(Ordering::Relaxed);
-    if !requests && is_judged && (needs.requests || run.verdict != Verdict::Holds) {
-        if let Some(note) = hopeless {
-            run.note_missing_record(note);
-        } else if run.ended_early.is_none() {
-            output.hint(REPEATING);
-            drop(run);
-            (run, _) = watched(scenario, seed, Needs { requests: true, ..needs })?;
+    if requests || !is_judged || !needs.requests && run.verdict == Verdict::Holds {
+        return Ok((run, elapsed));
+    }
+
+    if forecast.has_hopeless_requests() {
+        run.note_missing_record(forecast.note_on_missing_requests());
+    } else if run.ended_early.is_none() {
+        if forecast.is_long() {
+            output.hint("repeating the run to find the causes");
+        }
+
+        // A folded run is small, and keeps its verdict if the whole history does not fit.
+        let folded = is_folded.then_some(run);
+        (run, _) = watched(scenario, seed, Needs { requests: true, ..needs })?;
+        if let Some(folded) = folded
+            && run.ended_early == Some(End::MemorySpent)
+        {
+            run = folded;
+            run.note_missing_record(forecast.note_on_missing_requests());
         }
     }
     Ok((run, elapsed))

@@ -307,6 +307,6 @@ fn a_run_that_checks_only_latency_needs_no_memory_for_its_answers() {
 fn a_folded_run_is_refuted_even_if_its_history_would_not_fit() {
     // More than a quarter of the requests compute for longer than that.
     let folder = folder_with("memory-folded-refuted", &long_chain("12ms"));
-    assert_says(&folder.run("run s.json", 1).stdout, &["REFUTED"]);
-    assert_says(&folder.run(&format!("run s.json {UNLIMITED}"), 1).stdout, &["REFUTED", "c-0"]);
+    let printed = folder.check("run s.json", 1, "REFUTED", "does not say where requests failed");
+    folder.check(&format!("run s.json {}", suggested_limit(&printed.stderr)), 1, "c-0", "");
 }

@@ -98,10 +98,14 @@ impl MemoryForecast {
         self.with_requests() >= LONG.min(self.limit / 4)
     }
 
-    /// If the record of requests is so large that an attempt to keep it would only waste time, returns the note that says so.
-    pub fn note_on_hopeless_requests(&self) -> Option<String> {
-        let is_hopeless = self.requests > LARGE && self.with_requests() > self.limit.saturating_add(self.limit / 4);
-        is_hopeless.then(|| note_on_dropped_requests(self.with_requests(), self.limit))
+    /// Whether the record of requests is so large that an attempt to keep it would only waste time.
+    pub const fn has_hopeless_requests(&self) -> bool {
+        self.requests > LARGE && self.with_requests() > self.limit.saturating_add(self.limit / 4)
+    }
+
+    /// Says that the run lacks its record of requests, and which limit would give it.
+    pub fn note_on_missing_requests(&self) -> String {
+        note_on_dropped_requests(self.with_requests(), self.limit)
     }
 
     const fn with_requests(&self) -> u64 {
