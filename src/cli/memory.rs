@@ -53,8 +53,14 @@ pub(super) fn run_within_limit(
         }
 
         // A folded run is small, and keeps its verdict if the whole history does not fit.
+        let verdict = run.verdict.name();
         let folded = is_folded.then_some(run);
         (run, _) = watched(scenario, seed, Needs { requests: true, ..needs })?;
+        if interrupted().load(Ordering::Relaxed) {
+            output.hint(&format!(
+                "only the search for causes was interrupted; the verdict of the run is \"{verdict}\""
+            ));
+        }
         if let Some(folded) = folded
             && run.ended_early == Some(End::MemorySpent)
         {

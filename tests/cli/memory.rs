@@ -294,7 +294,10 @@ fn long_chain(at_most: &str) -> Value {
 fn a_run_that_checks_only_latency_needs_no_memory_for_its_answers() {
     let folder = folder_with("memory-folded", &long_chain("1s"));
     assert_says(&folder.run("run s.json", 0).stdout, &["All 20000 operations were answered", "HOLDS"]);
-    assert_says(&folder.run("run s.json --details", 3).stdout, &["the memory limit was reached"]);
+    assert_says(
+        &folder.run("run s.json --details", 3).stdout,
+        &["the memory limit was reached", "without a history"],
+    );
 
     // With `--requests`, a sweep keeps its histories.
     folder.run("sweep s.json --seeds 0..2 --out folded", 0);

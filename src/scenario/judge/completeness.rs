@@ -53,7 +53,7 @@ fn lack_of_memory(run: &FinishedRun<'_>) -> Text {
     }
 
     let least = MemoryForecast::of_operations(scenario, expected.least());
-    MemoryForecast::by_pilot(scenario, run.seed).unwrap_or(least).refusal()
+    MemoryForecast::by_pilot(scenario, run.seed).unwrap_or(least).refusal().then(scenario.advice_on_folding())
 }
 
 fn end_of_epilogue<'r>(run: &'r FinishedRun<'_>) -> Option<&'r End> {

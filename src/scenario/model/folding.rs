@@ -5,6 +5,7 @@
 use std::borrow::Cow;
 
 use partita_check::Expectation;
+use partita_check::finding::{Text, text};
 use partita_load::{Arrivals, Generated, Latencies, Workload};
 
 use crate::model::descriptor::JudgedBy;
@@ -59,13 +60,32 @@ impl Scenario {
         Cow::Owned(folded)
     }
 
-    fn can_fold(&self, folding: Folding) -> bool {
-        // An operation takes at least three events. A load beyond that limit is better refused at once, for lack of memory.
+    /// Tells the user of a run that is too large for its history how to get its verdict without one, if that is possible.
+    pub(crate) fn advice_on_folding(&self) -> Option<Text> {
         let operations = ExpectedLoad::new(self, &self.plan).of_foldable_clients(self);
-        if !(folding.least_operations..=self.limits.events / 3).contains(&operations) {
-            return false;
+        let folding = Folding::SHORT_REPORT;
+        if self.is_folded() || operations < folding.least_operations || !self.has_foldable_checks(folding) {
+            return None;
         }
 
+        let raise_limit = (!self.fits_event_limit(operations)).then(|| text!(", if you raise \"limits.events\""));
+        Some(text!("A plain `run`, with the short report and no files, judges it without a history{}.", raise_limit))
+    }
+
+    /// A load beyond the limit on events is not folded, so that the lack of memory refuses it at once.
+    fn can_fold(&self, folding: Folding) -> bool {
+        let operations = ExpectedLoad::new(self, &self.plan).of_foldable_clients(self);
+        operations >= folding.least_operations
+            && self.fits_event_limit(operations)
+            && self.has_foldable_checks(folding)
+    }
+
+    /// An operation takes at least three events.
+    const fn fits_event_limit(&self, operations: u64) -> bool {
+        operations <= self.limits.events / 3
+    }
+
+    fn has_foldable_checks(&self, folding: Folding) -> bool {
         let has_final_reads = self.final_reads || !self.possibly_opaque_stores.is_empty();
         let is_drawn_by_hunt = self.deep.is_some() || self.deep_run.is_some();
 
