@@ -139,7 +139,7 @@ mod tests {
             let spans: Vec<_> = nanos.into_iter().map(|(nanos, shift)| Span::from_nanos(nanos >> shift)).collect();
             let mut histogram = Latencies::default();
             spans.iter().for_each(|&span| histogram.add(span));
-            prop_assert_eq!(counted(spans), histogram.counts());
+            prop_assert_eq!(counted(&spans.into_iter().collect()), histogram.counts());
         }
     }
 
