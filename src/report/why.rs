@@ -105,6 +105,9 @@ pub fn why_head(run: &Run, found_by: Option<&FoundBy>, remarks: &[String], audie
             let _ = writeln!(text, "{headline}  Nothing fails with seed {seed}. Other seeds may:");
             let _ = writeln!(text, "  {} --seeds 0..100", typed(audience, "sweep", None));
         }
+        _ if run.ended_early.is_some() => {
+            let _ = writeln!(text, "{headline}  The run did not reach its end, so no remedy was searched for.");
+        }
         _ => {
             let _ = writeln!(text, "{headline}  Nothing is refuted with seed {seed}, so there is nothing to remedy.");
         }

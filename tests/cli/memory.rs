@@ -311,5 +311,5 @@ fn a_folded_run_is_refuted_even_if_its_history_would_not_fit() {
     // More than a quarter of the requests compute for longer than that.
     let folder = folder_with("memory-folded-refuted", &long_chain("12ms"));
     let printed = folder.check("run s.json", 1, "REFUTED", "does not say where requests failed");
-    folder.check(&format!("run s.json {}", suggested_limit(&printed.stderr)), 1, "c-0", "");
+    folder.check(&format!("run s.json {}", suggested_limit(&printed.stderr)), 1, "c-0", "repeating the run");
 }

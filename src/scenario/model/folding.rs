@@ -60,7 +60,7 @@ impl Scenario {
         Cow::Owned(folded)
     }
 
-    /// Tells the user of a run that is too large for its history how to get its verdict without one, if that is possible.
+    /// Tells the user of a run that is too large for its history how to run it without one, if that is possible.
     pub(crate) fn advice_on_folding(&self) -> Option<Text> {
         let operations = ExpectedLoad::new(self, &self.plan).of_foldable_clients(self);
         let folding = Folding::SHORT_REPORT;
@@ -69,7 +69,10 @@ impl Scenario {
         }
 
         let raise_limit = (!self.fits_event_limit(operations)).then(|| text!(", if you raise \"limits.events\""));
-        Some(text!("A plain `run`, with the short report and no files, judges it without a history{}.", raise_limit))
+        Some(text!(
+            "A plain `run`, with the short report and no files, needs less memory, because it runs without a history{}.",
+            raise_limit
+        ))
     }
 
     /// A load beyond the limit on events is not folded, so that the lack of memory refuses it at once.

@@ -9,7 +9,7 @@ use crate::format::faults::{entry_of_tour, explicit};
 use crate::model::faults::is_of;
 use crate::model::scenario::state_deadline;
 use crate::observe::finished::FinishedRun;
-use crate::run::active::Draws;
+use crate::run::draws::Draws;
 
 /// Returns the scenario file with the defaults, the seed, and the ids and targets of the faults filled in. Generated faults
 /// replace their nemesis. A nemesis that generated no faults is kept, so that a replay is inconclusive too.

@@ -6,18 +6,17 @@ use std::sync::Arc;
 use partita_check::Recovery;
 use partita_fault::Injector;
 use partita_host::{End, NodeId, NodeSet, Sign, Simulation, Step, class};
-use partita_kernel::{Span, Streams, Time};
+use partita_kernel::{Span, Time};
 use partita_load::Load;
 use partita_store::{Crashes, ExternalRun};
 
 use crate::format::chaos::{CHAOS, DrawnChaos};
-use crate::format::nemesis;
-use crate::model::faults::{Generator, Heal};
+use crate::model::faults::Heal;
 use crate::model::memory::ExpectedLoad;
-use crate::model::points::Switch;
-use crate::model::scenario::{Scenario, ServiceSpec};
-use crate::run::clients::client_settings;
+use crate::model::scenario::Scenario;
+use crate::run::clients::initial_load;
 use crate::run::deploy::RunOptions;
+use crate::run::draws::{Draws, draw_plan};
 use crate::run::error::RunError;
 use crate::run::grace::Grace;
 use crate::run::life_cycles::LifeCycles;
@@ -27,7 +26,7 @@ use crate::run::overtime::{HinderedWork, Overtime};
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
 use crate::run::recovery::{Probing, freeze, lost_machines};
-use crate::run::replica_set::{SCALE, callers_learn_after};
+use crate::run::replica_set::SCALE;
 use crate::run::settling::{Settling, has_final_reads};
 use crate::run::system_state::SystemState;
 
@@ -107,18 +106,6 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) scenario_after_tour: Option<&'a OnceCell<Scenario>>,
 }
 
-/// The random choices that the seed made before the run started.
-#[derive(Clone)]
-pub(crate) struct Draws {
-    /// Each generator with the number of faults that it generated. In the plan, the generated faults follow the file's faults, in
-    /// this order.
-    pub(crate) generated: Vec<(Generator, usize)>,
-    /// The description of the drawn chaos and of the drawn values.
-    pub(crate) description: Option<String>,
-    /// The points that chaos switched on.
-    pub(crate) points: Vec<Switch>,
-}
-
 /// The stages of a run, in their order.
 #[derive(Clone)]
 pub(crate) enum RunStage {
@@ -175,42 +162,8 @@ impl<'a> ActiveRun<'a> {
         chaos: Option<DrawnChaos>,
         has_schedule: bool,
     ) -> Result<Self, RunError> {
-        let settings = scenario.clients.iter().map(|client| client_settings(scenario, client)).collect();
-        let mut load = Load::new(settings, seed).map_err(RunError::Load)?;
-        let names_sessions = scenario.has_reads_of_own_writes();
-        for client in &scenario.clients {
-            load.set_reads(client.node, client.written.reads, names_sessions);
-            if let Some((guards, balance)) = &client.written.guarded {
-                load.guard(client.node, Arc::clone(guards), balance.clone());
-            }
-            client.written.batch.iter().for_each(|job| load.limit_operations(client.node, job.items));
-            client.written.schedule.iter().for_each(|it| load.follow_schedule(client.node, Arc::clone(it)));
-            client.written.patience.iter().for_each(|it| load.set_patience(client.node, it.clone()));
-            load.set_endpoints(client.node, client.written.endpoints.of_script.clone());
-        }
-        if scenario.side_calls() >= partita_store::SideCalls::Generated {
-            load.name_operations();
-        }
-        if !scenario.follows_writes() {
-            load.omit_keys();
-        }
-        let (mut plan, mut generated) = (scenario.plan.clone(), Vec::new());
-        let mut streams = Streams::new(seed);
-        let (description, points, of_chaos) =
-            chaos.map_or_else(Default::default, |chaos| (Some(chaos.description), chaos.points, chaos.generators));
-        let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(of_chaos).collect();
-        let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
-        for (generator, faults) in generators.into_iter().zip(drawn) {
-            generated.push((generator, faults.len()));
-            plan.faults.extend(faults);
-        }
-        for rollout in plan.faults.iter_mut().filter_map(|fault| fault.rollout.as_mut()) {
-            let has_spares =
-                |it: &&ServiceSpec| simulation.replicas(&it.name).last() == rollout.spares.last().copied();
-            if let Some(service) = scenario.services.iter().find(has_spares) {
-                rollout.callers_learn_after = callers_learn_after(service);
-            }
-        }
+        let mut load = initial_load(scenario, seed)?;
+        let (draws, plan) = draw_plan(scenario, seed, chaos, &simulation)?;
         let unmuted = plan.faults.iter().filter(|fault| !fault.is_muted);
         let draining = unmuted.filter_map(|fault| Some((fault, fault.rollout.as_ref()?.drain?)));
         let drained: Vec<_> = draining.map(|(fault, drain)| (fault.what.may_hit(&simulation), drain.grace)).collect();
@@ -227,7 +180,7 @@ impl<'a> ActiveRun<'a> {
         let injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?;
         let mut injector = injector.up_to(horizon).exempting(CHAOS, self_sufficient_replicas(scenario, &simulation));
         let mut first = scenario.plan.faults.len();
-        for (generator, count) in &generated {
+        for (generator, count) in &draws.generated {
             generator.reaction.iter().for_each(|it| injector.react(first..first + count, it, generator.nemesis.stop));
             first += count;
         }
@@ -266,7 +219,7 @@ impl<'a> ActiveRun<'a> {
             seed,
             simulation,
             injector,
-            draws: Draws { generated, description, points },
+            draws,
             load,
             reach,
             stage,

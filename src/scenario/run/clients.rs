@@ -1,11 +1,15 @@
-//! The settings of a run's clients, and the additional loads that run after the scenario's own load.
+//! The loads of a run: the scenario's own, and the additional ones that run after it.
 
-use crate::model::scenario::{ClientSpec, Scenario};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use partita_host::{EndpointId, NodeId, Simulation};
 use partita_kernel::Time;
 use partita_load::{ClientSettings, Load};
 use partita_store::SideCalls;
-use std::collections::BTreeMap;
+
+use crate::model::scenario::{ClientSpec, Scenario};
+use crate::run::error::RunError;
 
 /// Returns the node of a client and the settings of its load.
 pub(crate) fn client_settings(scenario: &Scenario, client: &ClientSpec) -> (NodeId, ClientSettings) {
@@ -22,6 +26,32 @@ pub(crate) fn client_settings(scenario: &Scenario, client: &ClientSpec) -> (Node
         workload: written.workload,
     };
     (client.node, settings)
+}
+
+/// Creates the scenario's own load.
+pub(crate) fn initial_load(scenario: &Scenario, seed: u64) -> Result<Load, RunError> {
+    let settings = scenario.clients.iter().map(|client| client_settings(scenario, client)).collect();
+    let mut load = Load::new(settings, seed).map_err(RunError::Load)?;
+
+    let names_sessions = scenario.has_reads_of_own_writes();
+    for client in &scenario.clients {
+        load.set_reads(client.node, client.written.reads, names_sessions);
+        if let Some((guards, balance)) = &client.written.guarded {
+            load.guard(client.node, Arc::clone(guards), balance.clone());
+        }
+        client.written.batch.iter().for_each(|job| load.limit_operations(client.node, job.items));
+        client.written.schedule.iter().for_each(|it| load.follow_schedule(client.node, Arc::clone(it)));
+        client.written.patience.iter().for_each(|it| load.set_patience(client.node, it.clone()));
+        load.set_endpoints(client.node, client.written.endpoints.of_script.clone());
+    }
+
+    if scenario.side_calls() >= SideCalls::Generated {
+        load.name_operations();
+    }
+    if !scenario.follows_writes() {
+        load.omit_keys();
+    }
+    Ok(load)
 }
 
 /// Creates and schedules a load of reads that runs after the scenario's own load. `number` identifies the new load.

@@ -4,6 +4,7 @@ pub(crate) mod active;
 pub(crate) mod clients;
 mod congestion;
 pub(crate) mod deploy;
+pub(crate) mod draws;
 pub(crate) mod ending;
 pub(crate) mod epilogue;
 pub(crate) mod error;
