@@ -1,9 +1,9 @@
 //! The host forgets old operations, but none whose key comes back. Debug builds also assert that in every run.
 
-use partita::check::{Quantity, Verdict};
+use partita::check::Verdict;
 use serde_json::{Value as Json, json};
 
-use super::{figure, of_service, run};
+use super::run;
 use crate::support::by_tier;
 
 /// Three attempts, between which thousands of other operations pass.
@@ -28,8 +28,16 @@ fn a_retry_after_a_long_backoff_belongs_to_its_operation() {
     let by_service = (json!([{ "call": "last", "guards": slow_retries() }]), json!({}));
 
     for (steps, client) in [by_client, by_service] {
-        let run = run(&json!({ "api": handler(steps), "last": handler(json!(["fail"])) }), &load(client));
-        assert_eq!(figure(&run, "attempts_per_operation", &of_service("last")), Some(Quantity::Share(3_000_000_000)));
+        let mut parts = load(client);
+        parts["only_measures"] = json!(false);
+        let bounds = [3.0, 2.999_999].map(|bound| json!({ "of": "last", "attempts": { "at_most": bound } }));
+        parts["hypothesis"] = json!({ "always": bounds });
+
+        // A forgotten key would count as a further operation, and so lower the mean.
+        let run = run(&json!({ "api": handler(steps), "last": handler(json!(["fail"])) }), &parts);
+        let of_attempts = run.checks.iter().filter(|check| check.name.starts_with("attempts"));
+        let holds: Vec<_> = of_attempts.map(|check| check.verdict == Verdict::Holds).collect();
+        assert_eq!(holds, [true, false], "{:?}", run.checks);
     }
 }
 

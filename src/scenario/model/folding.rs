@@ -6,42 +6,14 @@ use std::borrow::Cow;
 
 use partita_check::Expectation;
 use partita_check::finding::{Text, text};
-use partita_load::{Arrivals, Generated, Latencies, Workload};
+use partita_load::Latencies;
 
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
 use crate::model::memory::ExpectedLoad;
-use crate::model::scenario::{ClientSpec, Scenario};
-
-/// The wishes of a caller that reads no single operation of its runs.
-#[derive(Clone, Copy, Debug)]
-pub struct Folding {
-    /// Whether the figures of data are read, such as `stale_reads`. They need the history of a system with a store.
-    pub reads_data: bool,
-    /// The number of operations from which a run is folded. It also folds in steps of about this size.
-    pub least_operations: u64,
-}
-
-impl Folding {
-    /// The verdict and all figures, as in a row of a sweep.
-    pub const FIGURES: Self = Self { reads_data: true, least_operations: 5_000 };
-
-    /// The verdict, the notes and the figures of load, as in the short report of a run that holds.
-    pub const SHORT_REPORT: Self = Self { reads_data: false, ..Self::FIGURES };
-}
-
-impl ClientSpec {
-    /// Whether its operations can be folded. The estimate of the requests that a closed loop has suppressed needs each of them.
-    pub(crate) const fn is_foldable(&self) -> bool {
-        matches!(self.written.workload, Workload::Generated(Generated { arrivals: Arrivals::Open { .. }, .. }))
-    }
-}
+use crate::model::scenario::{Folding, Scenario};
 
 impl Scenario {
-    pub(crate) const fn is_folded(&self) -> bool {
-        self.context.folding.is_some()
-    }
-
     /// Returns this scenario with its whole history.
     pub(crate) fn unfolded(&self) -> Self {
         let mut scenario = self.clone();

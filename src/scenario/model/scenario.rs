@@ -10,7 +10,7 @@ use partita_check::Budget;
 use partita_fault::{Fault, Plan, Rollout};
 use partita_host::{Limits, Link, MachineUpgrade, NodeId, PrioritySettings, ZoneId};
 use partita_kernel::{Gather, Span, Time};
-use partita_load::Workload;
+use partita_load::{Arrivals, Generated, Workload};
 use partita_store::{HealthChecks, ServiceProperties};
 
 use crate::model::client::WrittenClient;
@@ -157,7 +157,24 @@ pub(crate) struct RunContext {
     /// For the ids of some faults, the crash site at which each starts instead of its instant, and how much sooner that may be.
     pub(crate) aims: BTreeMap<String, (String, Span)>,
     /// How its runs fold their history, if they do.
-    pub(crate) folding: Option<crate::model::folding::Folding>,
+    pub(crate) folding: Option<Folding>,
+}
+
+/// The wishes of a caller that reads no single operation of its runs.
+#[derive(Clone, Copy, Debug)]
+pub struct Folding {
+    /// Whether the figures of data are read, such as `stale_reads`. They need the history of a system with a store.
+    pub reads_data: bool,
+    /// The number of operations from which a run is folded. It also folds in steps of about this size.
+    pub least_operations: u64,
+}
+
+impl Folding {
+    /// The verdict and all figures, as in a row of a sweep.
+    pub const FIGURES: Self = Self { reads_data: true, least_operations: 5_000 };
+
+    /// The verdict, the notes and the figures of load, as in the short report of a run that holds.
+    pub const SHORT_REPORT: Self = Self { reads_data: false, ..Self::FIGURES };
 }
 
 #[derive(Clone)]
@@ -197,6 +214,13 @@ pub(crate) struct ClientSpec {
     pub(crate) written: WrittenClient,
 }
 
+impl ClientSpec {
+    /// Whether its operations can be folded. The estimate of the requests that a closed loop has suppressed needs each of them.
+    pub(crate) const fn is_foldable(&self) -> bool {
+        matches!(self.written.workload, Workload::Generated(Generated { arrivals: Arrivals::Open { .. }, .. }))
+    }
+}
+
 /// The service and zone of a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Home {
@@ -207,6 +231,10 @@ pub struct Home {
 }
 
 impl Scenario {
+    pub(crate) const fn is_folded(&self) -> bool {
+        self.context.folding.is_some()
+    }
+
     /// Returns this scenario with a cancellation flag. Soon after the flag is set, runs in progress end with
     /// [`RunError::Cancelled`](crate::RunError::Cancelled). The flag does not affect runs that finish.
     #[must_use]

@@ -17,7 +17,7 @@ use crate::model::revision::ForeignFailure;
 use crate::model::scenario::{Home, Scenario};
 use crate::observe::aftermath::Aftermath;
 use crate::observe::guard_uses::{GuardUse, guard_uses};
-use crate::observe::outages::OutageScans;
+use crate::observe::outage_scan::OutageScans;
 use crate::observe::{batches, demand};
 use crate::run::active::{ActiveRun, RunStage};
 use crate::run::draws::Draws;

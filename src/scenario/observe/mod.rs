@@ -19,6 +19,7 @@ pub(crate) mod ledger;
 pub(crate) mod life_cycles;
 pub(crate) mod load;
 pub(crate) mod measures;
+pub(crate) mod outage_scan;
 pub(crate) mod outages;
 pub(crate) mod resolve;
 pub(crate) mod rollouts;

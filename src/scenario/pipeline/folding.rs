@@ -14,7 +14,8 @@ use partita_load::{FoldedGroup, LatencyCounter, Operation, Outcome, Recording};
 
 use crate::model::scenario::Scenario;
 use crate::observe::finished::windows;
-use crate::observe::outages::{OutageScans, start_of_faults, too_slow};
+use crate::observe::outage_scan::OutageScans;
+use crate::observe::outages::{start_of_faults, too_slow};
 use crate::run::active::{ActiveRun, RunStage};
 
 pub(super) struct Folder {
