@@ -14,7 +14,7 @@ use crate::format::chaos::{CHAOS, DrawnChaos};
 use crate::model::faults::Heal;
 use crate::model::memory::ExpectedLoad;
 use crate::model::scenario::Scenario;
-use crate::run::clients::initial_load;
+use crate::run::clients::{initial_load, may_reuse_keys};
 use crate::run::deploy::RunOptions;
 use crate::run::draws::{Draws, draw_plan};
 use crate::run::error::RunError;
@@ -375,7 +375,8 @@ impl<'a> ActiveRun<'a> {
     }
 
     fn expire_keys(&mut self) {
-        if let Some(depth) = *self.key_depth.get_or_init(|| self.scenario.depth_of_derived_keys()) {
+        let depth = || self.scenario.depth_of_derived_keys().filter(|_| !may_reuse_keys(self.scenario));
+        if let Some(depth) = *self.key_depth.get_or_init(depth) {
             self.simulation.expire_keys(self.load.open_keys(), depth);
         }
     }

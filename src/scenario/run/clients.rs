@@ -54,10 +54,18 @@ pub(crate) fn initial_load(scenario: &Scenario, seed: u64) -> Result<Load, RunEr
     Ok(load)
 }
 
-/// Creates and schedules a load of reads that runs after the scenario's own load. `number` identifies the new load.
-///
-/// The reads get their own idempotency keys wherever a key can matter. Elsewhere they reuse the keys of the first load, because
+/// Later loads get their own idempotency keys wherever a key can matter. Elsewhere they reuse the keys of the first load, because
 /// keys are part of the digest.
+fn later_loads_have_own_keys(scenario: &Scenario) -> bool {
+    scenario.has_calls_between_services() || scenario.services.iter().any(|it| it.what.recognises_reads())
+}
+
+/// Whether probes or final reads may bring back the keys of the scenario's own load. A folded run has neither.
+pub(crate) fn may_reuse_keys(scenario: &Scenario) -> bool {
+    !scenario.is_folded() && !later_loads_have_own_keys(scenario)
+}
+
+/// Creates and schedules a load of reads that runs after the scenario's own load. `number` identifies the new load.
 pub(crate) fn later_load(
     scenario: &Scenario,
     number: u32,
@@ -67,7 +75,7 @@ pub(crate) fn later_load(
     simulation: &mut Simulation,
 ) -> Option<Load> {
     let mut load = Load::new(clients, seed).ok()?.numbered(number);
-    if scenario.has_calls_between_services() || scenario.services.iter().any(|it| it.what.recognises_reads()) {
+    if later_loads_have_own_keys(scenario) {
         load.separate_keys();
     }
     if scenario.side_calls() >= SideCalls::Generated {
