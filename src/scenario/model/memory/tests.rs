@@ -79,7 +79,9 @@ fn the_explanation_names_what_takes_the_memory() {
         stopped(&run(&[&[limit("7MB")], changes].concat(), keep_trace), says);
     };
     let fan = handler(json!(vec![json!({ "call": "store" }); 20]));
-    check(&[("/services", json!({ "api": fan, "store": { "single": {} } }))], true, "for the calls to services");
+    let services = ("/services", json!({ "api": fan, "store": { "single": {} } }));
+    let of_store = ("/hypothesis/always", json!([{ "of": "store", "availability": { "at_least": "99%" } }]));
+    check(&[services, of_store], true, "for the calls to services");
     let slow = ("/services/api", handler(json!([{ "work": "1s" }])));
     check(&[slow, ("/clients/users/guards", json!([]))], false, "for requests that pile up");
     let log = ("/clients/users/operations", json!({ "read": 1, "append": 1 }));
