@@ -185,8 +185,7 @@ impl StartKey {
 
 /// Async nodes and real processes cannot be cloned, and a user's own node need not be.
 fn can_be_cloned(scenario: &Scenario) -> bool {
-    let has_processes = scenario.services.iter().any(|service| service.what.declaration().external().is_some());
-    !has_processes && !scenario.may_run_own_code() && !Ambient::is_enabled()
+    !scenario.has_processes() && !scenario.may_run_own_code() && !Ambient::is_enabled()
 }
 
 /// Whether the file lists all faults, and none of them has any effect before its instant.
