@@ -22,6 +22,8 @@ pub(crate) use shards::ShardBalancers;
 pub struct Balance {
     /// The rule.
     pub by: BalanceBy,
+    /// The number of replicas among which the rule chooses for each object, as in shuffle sharding; `None`: all.
+    pub subset: Option<u32>,
     /// When to leave out replicas that fail; `None`: never.
     pub outlier_detection: Option<OutlierDetection>,
     /// The time in which the weight of a replica grows from a tenth to one, after it has joined or has come back from an ejection.

@@ -2,17 +2,19 @@
 
 use std::path::Path;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use clap::{Arg, Args};
 
 use partita_explore::origin::Origin;
 use partita_scenario::{Document, Problem, Registry, Scenario, pointer_of};
 
+use super::courses;
 use super::ending::cancelled;
 use super::inputs::{self, STDIN};
 use super::layout::{self, GRID, MANIFEST, RESOLVED};
 use super::output::CommandError;
-use super::{courses, rates};
+use crate::course::tables::TableFiles;
 use crate::course::{bases, bundled};
 
 /// `FILE#design` names the design of a kept failure.
@@ -73,15 +75,15 @@ pub(super) fn with_document(
 }
 
 /// A scenario file with the changes of --set.
-pub(super) struct ChangedFile<'a> {
-    name: &'a str,
+pub(super) struct ChangedFile {
+    tables: Arc<TableFiles>,
     /// The changes, as pointers and JSON texts.
     changes: Vec<(String, String)>,
     pub(super) document: Document,
 }
 
-impl<'a> ChangedFile<'a> {
-    pub(super) fn open(name: &'a str, changes: &[String]) -> Result<Self, CommandError> {
+impl ChangedFile {
+    pub(super) fn open(name: &str, changes: &[String]) -> Result<Self, CommandError> {
         let written = document(name)?;
         if courses::is_course(&written) {
             let help = format!("name one of its scenarios as {name}#NAME, or use the command `learn`");
@@ -91,17 +93,19 @@ impl<'a> ChangedFile<'a> {
     }
 
     /// Applies the changes to a document that comes from the file `name`.
-    pub(super) fn of(name: &'a str, written: &Document, changes: &[String]) -> Result<Self, CommandError> {
+    pub(super) fn of(name: &str, written: &Document, changes: &[String]) -> Result<Self, CommandError> {
         let wrong = |says| CommandError::Override(format!("--set {says}"));
         let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
         check_parameters(written, "--set", &changes)?;
         let document = written.set_all(changes.iter().map(|(pointer, json)| (&**pointer, &**json))).map_err(wrong)?;
-        Ok(Self { name, changes, document })
+        let tables = TableFiles::beside(Path::new(name), |path| inputs::read_once(path).map(|bytes| bytes.to_vec()));
+        Ok(Self { changes, document: document.with_tables(Arc::clone(&tables) as _), tables })
     }
 
     /// Returns the file with its neutral faults muted.
     pub(super) fn muting_neutral_faults(&self) -> Self {
-        Self { name: self.name, changes: self.changes.clone(), document: self.document.muting_neutral_faults() }
+        let document = self.document.muting_neutral_faults();
+        Self { tables: Arc::clone(&self.tables), changes: self.changes.clone(), document }
     }
 
     /// Sets the values of --vary in the file's document, or in a narrower one, and reads the scenario.
@@ -119,11 +123,7 @@ impl<'a> ChangedFile<'a> {
         // A flag may have chosen a variant.
         let flags = [("--set", &*self.changes), ("--vary", varied)];
         flags.iter().try_for_each(|(flag, values)| check_parameters(&document, flag, values))?;
-        for file in document.schedule_files() {
-            let path = Path::new(self.name).parent().unwrap_or(Path::new("")).join(&file);
-            let rates = inputs::read_once(&path).and_then(|bytes| rates::read(&file, &bytes));
-            document.include(file, rates);
-        }
+        let document = document.with_tables(Arc::clone(&self.tables) as _);
         let scenario = Scenario::read(&document, registry).map_err(|problems| {
             let mut all = document.problems();
             problems.iter().for_each(|problem| all.add(with_origin(problem.clone(), &flags)));

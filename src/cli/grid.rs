@@ -119,7 +119,7 @@ pub(super) struct GridPoints {
 /// Builds the scenario at each grid point. `base` is the scenario without the varied values.
 pub(super) fn points_of(
     registry: &Registry,
-    file: &ChangedFile<'_>,
+    file: &ChangedFile,
     base: &Scenario,
     combinations: &[Vec<(String, String)>],
 ) -> Result<GridPoints, CommandError> {
@@ -142,7 +142,7 @@ pub(super) fn points_of(
 
 fn read_points(
     registry: &Registry,
-    file: &ChangedFile<'_>,
+    file: &ChangedFile,
     combinations: &[Vec<(String, String)>],
 ) -> Result<Vec<GridPoint>, CommandError> {
     let narrower = file.document.narrower();
@@ -159,7 +159,7 @@ fn read_points(
 /// Reads the scenario at a point with all variants in place, for errors and warnings that show lines of the file.
 fn as_in_the_file(
     registry: &Registry,
-    file: &ChangedFile<'_>,
+    file: &ChangedFile,
     values: &[(String, String)],
 ) -> Result<Scenario, CommandError> {
     // The grid was already checked, so remove it from the point's scenario.

@@ -14,7 +14,7 @@ use super::output::CommandError;
 
 thread_local! {
     /// The files that the current command has read, with the content of those that [`read_once`] keeps. They are recorded, because
-    /// only a parsed scenario knows its schedules.
+    /// only a parsed scenario knows its tables.
     static INPUTS: RefCell<BTreeMap<PathBuf, Option<Rc<[u8]>>>> = const { RefCell::new(BTreeMap::new()) };
 }
 

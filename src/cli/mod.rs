@@ -45,7 +45,6 @@ mod plot;
 mod programs;
 mod progress;
 mod protection;
-mod rates;
 mod repair;
 mod resolved;
 mod results_folder;

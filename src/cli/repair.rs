@@ -111,11 +111,10 @@ impl RepairSource<'_> {
         Ok((text.into_bytes(), scenario))
     }
 
-    /// Adjusts the paths of the base and of the schedules to the folder of the new file.
+    /// Adjusts the paths of the base and of the tables to the folder of the new file.
     fn moved(&self, text: String, name: &str) -> String {
         let way = way_between_folders(Path::new(name), Path::new(self.name)).unwrap_or_default();
-        let Some(document) =
-            Document::parse(name, text.as_bytes()).ok().and_then(|it| it.with_schedules_in(&way).ok())
+        let Some(document) = Document::parse(name, text.as_bytes()).ok().and_then(|it| it.with_tables_in(&way).ok())
         else {
             return text;
         };

@@ -221,7 +221,7 @@ fn varied_file<'a>(
     arguments: &'a TolerateArguments,
     pointer: &str,
     scale: &Scale,
-) -> Result<ChangedFile<'a>, CommandError> {
+) -> Result<ChangedFile, CommandError> {
     let file = ChangedFile::open(&arguments.scenario, &arguments.changes)?;
     let muting = file.muting_neutral_faults();
     let last = scenario_at(registry, &muting, pointer, &scale.value(scale.steps()))?;
@@ -234,7 +234,7 @@ fn varied_file<'a>(
 /// Returns the scenario with a value of the range set.
 fn scenario_at(
     registry: &Registry,
-    file: &ChangedFile<'_>,
+    file: &ChangedFile,
     pointer: &str,
     value: &str,
 ) -> Result<Scenario, CommandError> {

@@ -4,6 +4,7 @@ use clap::Args;
 
 use crate::course::CourseFile;
 use partita_explore::quietly;
+use partita_scenario::settings::summaries_of_data;
 use partita_scenario::{Document, Problems, Registry, Scenario};
 
 use super::output::{CommandError, CommandResult, Output};
@@ -11,8 +12,8 @@ use super::{courses, discovery, files};
 
 /// Checks scenario files without running them, and courses against their runs.
 ///
-/// Shows all errors with their locations and fixes, and warns of valid settings that are probably not intended. To forecast
-/// the memory of a large run, it simulates the start. Exit code: 0 if all files are valid, else 2.
+/// Shows all errors with their locations and fixes, and warns of valid settings that are probably not intended. It sums up
+/// measured samples and logs. To forecast the memory of a large run, it simulates the start. Exit code: 0 if all files are valid, else 2.
 #[derive(Args)]
 pub(super) struct ValidateArguments {
     /// Folders of scenarios, files, names of bundled scenarios, or - for standard input.
@@ -43,6 +44,7 @@ pub(super) fn validate(registry: &Registry, arguments: &ValidateArguments, outpu
                 memory.into_iter().for_each(|says| output.hint(&format!("warning: {name}: {says}")));
                 remark(name, &scenario).into_iter().for_each(|says| output.hint(&says));
                 output.say(&format!("{name}: ok\n"));
+                summaries_of_data(&scenario).into_iter().for_each(|line| output.say(&format!("  {line}\n")));
             }
             Err(CommandError::Override(says)) => {
                 code = output.fail(&CommandError::usage(format!("error: {name}: {says}")));

@@ -209,6 +209,8 @@ pub(crate) const SCENARIOS: &[Bundled] = bundled![
     "papers/metastable-retries",
     "papers/two-choices",
     "papers/tail-at-scale",
+    "papers/shuffle-sharding",
+    "papers/random-routing",
     "outages/two-primaries",
     "outages/two-primaries-fenced",
     "outages/replica-lag",

@@ -1,6 +1,6 @@
 //! Layer 9: the bundled scenarios, and courses: our workshop, and the files that teachers write in its format.
 //!
-//! The file of a property test can extend a bundled scenario, so `bases` and `bundled` need no feature.
+//! The file of a property test can extend a bundled scenario and name tables, so `bases`, `bundled` and `tables` need no feature.
 
 #[cfg(feature = "cli")]
 pub(crate) mod answers;
@@ -21,6 +21,7 @@ pub(crate) mod measure;
 #[cfg(any(feature = "cli", feature = "playground"))]
 #[cfg_attr(not(feature = "cli"), expect(dead_code, reason = "only `partita learn` reads every field"))]
 pub(crate) mod sandbox;
+pub(crate) mod tables;
 #[cfg(feature = "cli")]
 pub(crate) mod topics;
 

@@ -1,6 +1,7 @@
-//! The cells of `requests.csv` for the client, the replica, and the values that were written and found.
+//! The cells of `requests.csv` for the client, the replica, the values that were written and found, and the waiting time.
 
 use partita_host::{Request, Value};
+use partita_kernel::Span;
 use partita_load::{Operation, Outcome};
 use partita_scenario::Run;
 
@@ -8,14 +9,17 @@ use partita_scenario::Run;
 const LONGEST_LIST: usize = 100;
 
 /// Returns the cells of each operation of a run's load.
-pub(super) fn request_cells(run: &Run) -> Vec<[String; 5]> {
+pub(super) fn request_cells(run: &Run, waiting_times: &[Option<Span>]) -> Vec<Vec<String>> {
     let mut cells = Vec::new();
     for (index, operation) in run.load_operations().iter().enumerate() {
         let client = run.history().clients[operation.client as usize].clone();
         let replica = run.recording.replica_of(index).map_or("", |node| run.name(node)).to_owned();
         let found = found(operation);
         let length = if let Some(Value::List(elements)) = found { elements.len().to_string() } else { String::new() };
-        cells.push([client, replica, written(&operation.request), found.map(cell).unwrap_or_default(), length]);
+        let waited = waiting_times.get(index).copied().flatten().map(|time| time.as_nanos().to_string());
+
+        let (written, found) = (written(&operation.request), found.map(cell).unwrap_or_default());
+        cells.push(vec![client, replica, written, found, length, waited.unwrap_or_default()]);
     }
     cells
 }

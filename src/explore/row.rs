@@ -65,9 +65,10 @@ pub struct Row {
     pub requests: Vec<Asked>,
     /// The run's coverage.
     pub covered: Covered,
-    /// For each request, its cells under [`Self::REQUEST_COLUMNS`]. Only the rows of an exported sweep have them.
+    /// For each request, its cells under [`Self::REQUEST_COLUMNS`]. Only the rows of an exported sweep have them, and
+    /// stored rows may lack the last ones.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub request_cells: Vec<[String; 5]>,
+    pub request_cells: Vec<Vec<String>>,
     /// The series of the replicas. Only the rows of an exported sweep have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub replica_columns: Vec<ReplicaColumn>,
@@ -235,7 +236,8 @@ impl fmt::Display for Failure {
 
 impl Row {
     /// The headers of [`Self::request_cells`].
-    pub const REQUEST_COLUMNS: [&'static str; 5] = ["client", "replica", "value", "found", "found_length"];
+    pub const REQUEST_COLUMNS: [&'static str; 6] =
+        ["client", "replica", "value", "found", "found_length", "waited_ns"];
 
     /// The column with the number of checks that left out something that could have changed their verdicts. Only the row of a run that
     /// holds has it, and only if the number is positive. It is no figure, so [`figure_columns`] lacks it.

@@ -161,7 +161,7 @@ impl Sweep {
         let mut errors = Vec::new();
         pool.run_unordered(
             missing,
-            |index| self.one(index, series_width),
+            |index| self.one(&scenarios, index, series_width),
             |result| match result {
                 Ok(finished) => row(finished),
                 Err(SweepError::Run(RunError::Cancelled)) => ControlFlow::Break(()),
@@ -202,39 +202,49 @@ impl Sweep {
 
     /// Returns the scenario of each point as it is run.
     pub fn scenarios(&self) -> Vec<Cow<'_, Scenario>> {
-        (0..self.points.len()).map(|point| self.scenario(point)).collect()
+        let scenarios = self.points.iter().map(|point| &point.scenario);
+        if self.detail.is_asked() {
+            return scenarios.map(Cow::Borrowed).collect();
+        }
+        scenarios.map(|scenario| scenario.folded(Folding::FIGURES)).collect()
     }
 
-    fn scenario(&self, point: usize) -> Cow<'_, Scenario> {
-        let scenario = &self.points[point].scenario;
-        if self.detail.is_asked() { Cow::Borrowed(scenario) } else { scenario.folded(Folding::FIGURES) }
-    }
-
-    /// Makes the run with the given index. With a `series_width`, it samples the replicas in such buckets.
-    fn one(&self, index: u64, series_width: Option<Span>) -> Result<Row, SweepError> {
+    /// Makes the run with the given index, of one of the [`Self::scenarios`]. With a `series_width`, it samples the replicas in such
+    /// buckets.
+    fn one(
+        &self,
+        scenarios: &[Cow<'_, Scenario>],
+        index: u64,
+        series_width: Option<Span>,
+    ) -> Result<Row, SweepError> {
         let seeds = self.seeds_per_point();
         let (point, seed) = ((index / seeds) as usize, self.seeds.start + index % seeds);
-        let scenario = &*self.scenario(point);
+        let scenario = &*scenarios[point];
         let is_rechecked = self.is_rechecked(seed);
+        let has_cells = self.is_exported && self.detail.requests;
 
-        // Real processes show neither their load nor their objects.
-        let width = if scenario.has_processes() { None } else { series_width };
-        let sampled = width.map(|width| scenario.run_with(seed, Needs { series: Some(width), ..Needs::FIGURES }));
-        let mut sampled_run = sampled.transpose().map_err(SweepError::Run)?;
-        let replica_columns = sampled_run.as_mut().map(|run| std::mem::take(&mut run.replica_columns));
+        // Real processes show neither their load, nor their objects, nor their waits.
+        let is_sampled = (has_cells || series_width.is_some()) && !scenario.has_processes();
+        let needs = Needs { series: series_width, requests: has_cells, waiting_times: has_cells, ..Needs::FIGURES };
+        let mut sampled_run =
+            is_sampled.then(|| scenario.run_with(seed, needs)).transpose().map_err(SweepError::Run)?;
+        let (replica_columns, waiting_times) = match &mut sampled_run {
+            Some(run) => (std::mem::take(&mut run.replica_columns), std::mem::take(&mut run.waiting_times)),
+            None => Default::default(),
+        };
 
         // A look at a user's own node may have side effects, so its row comes from a run without samples.
         let run = match sampled_run {
             _ if is_rechecked => rechecked_run(scenario, index, point, seed)?,
-            Some(run) if !scenario.may_run_own_code() => run,
+            // The record of requests would add causes to the row.
+            Some(run) if !scenario.may_run_own_code() && (!has_cells || run.verdict == Verdict::Holds) => run,
             _ => scenario.measure(seed).map_err(SweepError::Run)?,
         };
 
-        let has_cells = self.is_exported && self.detail.requests;
         Ok(Row {
             is_rechecked,
-            request_cells: if has_cells { request_cells(&run) } else { Vec::new() },
-            replica_columns: replica_columns.unwrap_or_default(),
+            request_cells: if has_cells { request_cells(&run, &waiting_times) } else { Vec::new() },
+            replica_columns,
             ..Row::new(index, point, &run, self.detail)
         })
     }

@@ -82,6 +82,7 @@ pub use calls::merges::MergedInsert;
 pub use calls::read_preference::ReadPreference;
 pub use calls::request::{Key, NotDone, QueuedRequest, Reply, Request, Value, parts_of};
 pub use calls::shards::{ShardMap, parse_shard_name, shard_name, shard_of_key};
+pub use calls::sizes::{RequestSizes, SizeKind};
 pub use calls::terms::{CausalContext, IdempotencyKey, Terms};
 pub use choice::Delivery;
 pub use clocks::clock::{Clock, Drift, WALL_EPOCH_NANOS, WallTime};
@@ -128,7 +129,9 @@ pub use tasks::{Remark, RemarkKind, TaskPoint};
 pub use telemetry::accounts::{GuardAccount, StateTime};
 pub use telemetry::measures::{CACHE_HITS, CACHE_MISSES, CacheCorrections, CallCounts, MessageEvent, ReplicaLoad};
 pub use telemetry::misuse::MisuseLog;
-pub use telemetry::readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, RUN_QUEUE, WAITED, WAITING};
+pub use telemetry::readings::{
+    COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, RUN_QUEUE, WAITED, WAITING, WAITING_SHARE,
+};
 pub use telemetry::record::{Census, Tag};
 pub use telemetry::sign::{Lookout, Sign};
 pub use telemetry::spans::{

@@ -8,6 +8,7 @@ use super::counter::SplitMix64;
 use super::draw::{Draw, scale};
 use super::time::Span;
 use std::fmt;
+use std::sync::Arc;
 
 /// A distribution of time spans with validated parameters. Each constructor says how many random words a sample takes.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,6 +27,8 @@ enum Distribution {
     Gamma { shape: f64, scale: f64 },
     Weibull { scale: f64, exponent: f64 },
     Shifted { offset: Span, inner: Box<Self> },
+    Bounded { low: Span, high: Span, inner: Box<Self> },
+    Samples(Arc<[Span]>),
 }
 
 /// A known point of a distribution function: the span, in nanoseconds, that a share of all samples does not exceed.
@@ -158,6 +161,28 @@ impl Sampler {
         })
     }
 
+    /// This distribution with each value below `low` or above `high` replaced by that bound. Takes the same words.
+    ///
+    /// # Errors
+    /// If `high` is below `low`.
+    pub fn bounded(self, low: Span, high: Span) -> Result<Self, SamplerError> {
+        require(low <= high, "the upper bound of a distribution must not be below its lower bound")?;
+        Ok(Self(match self.0 {
+            Distribution::Constant(span) => Distribution::Constant(span.clamp(low, high)),
+            other => Distribution::Bounded { low, high, inner: Box::new(other) },
+        }))
+    }
+
+    /// Each of these measurements with the same probability, whatever their order. Takes one word, unless there is only one.
+    ///
+    /// # Errors
+    /// If there is none.
+    pub fn samples(mut spans: Vec<Span>) -> Result<Self, SamplerError> {
+        require(!spans.is_empty(), "a distribution needs at least one sample")?;
+        spans.sort_unstable();
+        Ok(if let [only] = spans[..] { Self::constant(only) } else { Self(Distribution::Samples(spans.into())) })
+    }
+
     /// A measured distribution, given by its quantiles: `(parts per billion, span)`, from the minimum at 0 to the
     /// maximum at 10^9, straight lines between them. Takes one word.
     ///
@@ -221,6 +246,8 @@ impl Distribution {
                 to_span(scale * libm::pow(-libm::log(above_zero(draws.next_u64())), *exponent))
             }
             Self::Shifted { offset, inner } => *offset + inner.sample(draws),
+            Self::Bounded { low, high, inner } => inner.sample(draws).clamp(*low, *high),
+            Self::Samples(spans) => spans[scale(draws.next_u64(), spans.len() as u64) as usize],
         }
     }
 }

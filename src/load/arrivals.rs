@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use partita_kernel::{Draw, Sampler, Span, Time};
 
-use super::schedule::RateSchedule;
+use super::log::LoggedRequest;
+use super::schedule::ArrivalSchedule;
 
 /// How many operations in how much time, exactly: 200 a second, 1 in three seconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -86,7 +87,7 @@ pub(super) struct Instants {
     /// Where the next arrival is, in billionths of the mean interval.
     position: u128,
     /// The schedule, if the rate varies. `rate` is then a factor on the schedule's rate, where 1/s means unchanged.
-    pub(super) schedule: Option<Arc<RateSchedule>>,
+    pub(super) schedule: Option<Arc<ArrivalSchedule>>,
 }
 
 impl Instants {
@@ -103,12 +104,23 @@ impl Instants {
         Self { start, rate, gap, position: u128::from(position.as_nanos()), schedule: None }
     }
 
+    /// Returns the number of arrivals that a schedule expects before the next one.
+    fn place_in(&self, schedule: &ArrivalSchedule) -> f64 {
+        schedule.expected_by(self.start) + self.rate.after(self.position).as_nanos() as f64 / 1e9
+    }
+
+    /// Returns what a log says about the next arrival.
+    pub(super) fn logged(&self) -> Option<LoggedRequest> {
+        let schedule = self.schedule.as_ref()?;
+        Some(schedule.log()?.request(self.place_in(schedule) as u64))
+    }
+
     /// The next instant.
     pub(super) fn next(&mut self, draws: &mut impl Draw) -> Time {
-        let elapsed = self.rate.after(self.position);
-        let at = self.schedule.as_ref().map_or(self.start + elapsed, |schedule| {
-            schedule.instant_of(schedule.expected_by(self.start) + elapsed.as_nanos() as f64 / 1e9).max(self.start)
-        });
+        let at = match &self.schedule {
+            Some(schedule) => schedule.instant_of(self.place_in(schedule)).max(self.start),
+            None => self.start + self.rate.after(self.position),
+        };
         self.position += u128::from(self.gap.sample(draws).as_nanos());
         at
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use partita_call::{Attempt, Balance, Directive, Done, Guard, Next, Policy, Reason, Ticket};
 use partita_host::{
     Activity, CallError, CallId, CausalContext, Directory, EndpointId, GuardAccount, Headers, IdempotencyKey, Key,
-    NodeId, ReadPreference, Reply, Request, SpanId, Terms, Value,
+    NodeId, ReadPreference, Reply, Request, RequestSizes, SpanId, Terms, Value,
 };
 use partita_kernel::{Sampler, Span, SplitMix64, StreamClash, Streams, Table, Time, stable_hash};
 
@@ -14,7 +14,7 @@ use super::guarded::GuardedCalls;
 use super::operations::seen;
 use super::plan::{OperationSource, Planned};
 use super::recording::UnstartedOperation;
-use super::schedule::RateSchedule;
+use super::schedule::ArrivalSchedule;
 use super::session::{ClientSessions, EndedOperation, OperationStep, RunningOperation, Session};
 use super::targets::ClientTargets;
 use super::{Answers, Arrivals, ClientSettings, Generated, Inserts, Outcome, ScriptedOperation, Workload};
@@ -39,12 +39,14 @@ pub(super) struct Client {
     answers: Answers,
     inserts: Inserts,
     pub(super) reads: ReadPreference,
+    /// The sizes of the operations that have none of their own.
+    pub(super) sizes: RequestSizes,
     /// Whether the headers of its requests name their session.
     pub(super) names_sessions: bool,
     timeout: Span,
     /// The distribution of its operations' timeouts, and the seed of its draws.
     pub(super) patience: Option<(Sampler, u64)>,
-    pub(super) schedule: Option<Arc<RateSchedule>>,
+    pub(super) schedule: Option<Arc<ArrivalSchedule>>,
     /// How many sessions it may have.
     limit: usize,
     pub(super) sessions: ClientSessions,
@@ -122,6 +124,7 @@ impl Client {
             answers,
             inserts,
             reads: ReadPreference::Primary,
+            sizes: RequestSizes::default(),
             names_sessions: false,
             timeout,
             patience: None,
@@ -259,10 +262,10 @@ impl Client {
     /// Describes an operation that never started, and waited for a session until a time. One that may run on any session is given to
     /// the first, which is as busy as all others if the operation has to wait. It asks the first target of its session.
     pub(super) fn unstarted(&self, planned: Planned, until: Time, is_client_down: bool) -> UnstartedOperation {
-        let Planned { number, at, session, request, answers, asks, .. } = planned;
+        let Planned { number, at, session, request, answers, asks, sizes, .. } = planned;
         let session = session.unwrap_or(0);
         let asks = asks.or_else(|| Some(self.targets.first_of(self.targets.shard_for(&request), session)));
-        let planned = ScriptedOperation { number, session: Some(session), at, request, answers, asks };
+        let planned = ScriptedOperation { number, session: Some(session), at, request, answers, asks, sizes };
         // No operation starts after the end of the load, so a later wait is nobody's fault.
         UnstartedOperation { client: self.index, planned, waited: until.min(self.stop).since(at), is_client_down }
     }
@@ -341,6 +344,7 @@ impl Client {
         };
         let headers = load.map_or_else(Headers::default, named).with_endpoint(running.planned.endpoint);
         let headers = headers.with_reads((!running.is_preparing()).then_some(self.reads));
+        let headers = headers.with_sizes(running.planned.sizes.unwrap_or(self.sizes));
         if self.names_sessions { headers.in_session(*id) } else { headers }
     }
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use partita_call::{Attempt, Balance, Directive, Guard, Ticket};
 use partita_host::{
     Activity, CallError, CausalContext, EndpointId, GuardAccount, IdempotencyKey, NodeId, ReadPreference, Reply,
-    Request, Simulation, SpanOutcome, class,
+    Request, RequestSizes, Simulation, SpanOutcome, class,
 };
 use partita_kernel::{Gather, Sampler, Span, Streams, Time, stable_hash};
 
@@ -18,7 +18,7 @@ use self::pacing::WaitingRetries;
 use super::client::{Client, Reaction};
 use super::operations::MOST_CLIENTS;
 use super::plan::{OperationSource, Planned, SURGE};
-use super::schedule::RateSchedule;
+use super::schedule::ArrivalSchedule;
 use super::session::EndedOperation;
 use super::{ClientSettings, LoadError, Outcome, Recording, Workload};
 
@@ -108,6 +108,13 @@ impl Load {
         }
     }
 
+    /// Sets the sizes of a client's requests, unless its log or its script has them.
+    pub fn set_sizes(&mut self, client: NodeId, sizes: RequestSizes) {
+        if let Some(&client) = self.by_node.get(&client) {
+            self.client(client).sizes = sizes;
+        }
+    }
+
     /// Lets the closed loop of a client end after this many operations.
     pub fn limit_operations(&mut self, client: NodeId, operations: u64) {
         if let Some(&client) = self.by_node.get(&client) {
@@ -115,8 +122,8 @@ impl Load {
         }
     }
 
-    /// Lets an open load whose rate is 1/s follow a schedule of rates.
-    pub fn follow_schedule(&mut self, client: NodeId, schedule: Arc<RateSchedule>) {
+    /// Lets an open load whose rate is 1/s follow a schedule.
+    pub fn follow_schedule(&mut self, client: NodeId, schedule: Arc<ArrivalSchedule>) {
         if let Some(&client) = self.by_node.get(&client) {
             self.client(client).plan.follow(Some(&schedule));
             self.client(client).schedule = Some(schedule);

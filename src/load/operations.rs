@@ -152,6 +152,16 @@ impl Mix {
         let place = self.entries.partition_point(|&(weight_so_far, _)| weight_so_far <= chosen);
         self.entry(place)
     }
+
+    /// As [`Self::choose`], among the entries of one endpoint. They follow each other, and at least one has a weight.
+    pub(super) fn choose_of(&self, endpoint: EndpointId, draws: &mut impl Draw) -> (&MixEntry, Option<EndpointId>) {
+        let first = self.endpoints.iter().take_while(|&&other| other != endpoint).count();
+        let count = self.endpoints[first..].iter().take_while(|&&other| other == endpoint).count();
+        let [before, end] = [first, first + count].map(|end| self.entries[..end].last().map_or(0, |entry| entry.0));
+
+        let chosen = before + draws.below(end - before);
+        self.entry(self.entries.partition_point(|&(weight_so_far, _)| weight_so_far <= chosen))
+    }
 }
 
 /// The distance between the values of two clients. A run has fewer than 2^36 events and each operation takes several, so the ranges

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use partita_host::{EndpointId, NodeId, Request};
+use partita_host::{EndpointId, NodeId, Request, RequestSizes};
 use partita_kernel::{Arrange, Purpose, Sampler, Stream, StreamClash, Streams, Time};
 
 use super::arrivals::Instants;
+use super::log::LoggedRequest;
 use super::operations::{MixEntry, unique_value};
 use super::transactions::Transactions;
-use super::{Arrivals, ClientSettings, Generated, Keys, Mix, RateSchedule, ScriptedOperation, Workload};
+use super::{ArrivalSchedule, Arrivals, ClientSettings, Generated, Keys, Mix, ScriptedOperation, Workload};
 
 /// An operation that has not started.
 #[derive(Clone, Debug)]
@@ -25,6 +26,8 @@ pub(super) struct Planned {
     pub(super) answers: Option<u32>,
     /// Its first target, if it names one.
     pub(super) asks: Option<NodeId>,
+    /// Its sizes, if it overrides those of its client.
+    pub(super) sizes: Option<RequestSizes>,
 }
 
 /// Where a client's operations come from.
@@ -96,11 +99,18 @@ impl RequestGenerator {
     }
 
     fn next(&mut self, at: Time, session: Option<u32>) -> Planned {
+        self.next_as_logged(at, session, LoggedRequest::default())
+    }
+
+    fn next_as_logged(&mut self, at: Time, session: Option<u32>, logged: LoggedRequest) -> Planned {
         let number = self.made;
         self.made += 1;
-        let key = self.keys.choose(number, &mut self.key_draws);
+        let key = logged.key.unwrap_or_else(|| self.keys.choose(number, &mut self.key_draws));
         let Self { client, keys, operations, operation_draws, transactions, transaction_draws, .. } = self;
-        let (entry, endpoint) = operations.choose(operation_draws);
+        let (entry, endpoint) = match logged.endpoint {
+            Some(endpoint) => operations.choose_of(endpoint, operation_draws),
+            None => operations.choose(operation_draws),
+        };
         let unique = unique_value(*client, number);
         let request = match entry {
             MixEntry::BuiltIn(kind) => {
@@ -108,7 +118,7 @@ impl RequestGenerator {
             }
             MixEntry::Custom(custom) => custom.request(key, unique, transaction_draws),
         };
-        Planned { number, at, session, request, endpoint, answers: None, asks: None }
+        Planned { number, at, session, request, endpoint, answers: None, asks: None, sizes: logged.sizes }
     }
 }
 
@@ -163,8 +173,8 @@ impl OperationSource {
         }
     }
 
-    /// Lets an open load follow a schedule of rates.
-    pub(super) fn follow(&mut self, schedule: Option<&Arc<RateSchedule>>) {
+    /// Lets an open load follow a schedule.
+    pub(super) fn follow(&mut self, schedule: Option<&Arc<ArrivalSchedule>>) {
         if let Self::Open { instants, .. } = self {
             instants.schedule = schedule.cloned();
         }
@@ -209,11 +219,14 @@ impl OperationSource {
     /// The operation that is planned when another arrives.
     pub(super) fn after_arrival(&mut self) -> Option<Planned> {
         match self {
-            Self::Open { instants, draws, choices } => Some(choices.next(instants.next(draws), None)),
+            Self::Open { instants, draws, choices } => {
+                let logged = instants.logged().unwrap_or_default();
+                Some(choices.next_as_logged(instants.next(draws), None, logged))
+            }
             Self::ClosedLoop { .. } | Self::OnDemand(_) => None,
             Self::Script(operations) => operations.next().map(|listed| {
-                let ScriptedOperation { number, session, at, request, answers, asks } = listed;
-                Planned { number, at, session, request, endpoint: None, answers, asks }
+                let ScriptedOperation { number, session, at, request, answers, asks, sizes } = listed;
+                Planned { number, at, session, request, endpoint: None, answers, asks, sizes }
             }),
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_host::{CallId, EndpointId, IdempotencyKey, NodeId};
+use partita_host::{CallId, EndpointId, IdempotencyKey, NodeId, RequestSizes};
 use partita_kernel::{Arrange, Span, Time, permute};
 
 use super::by_client::OperationsByClient;
@@ -19,9 +19,9 @@ pub struct Recording {
     pub contacts: Vec<Vec<NodeId>>,
     /// For each operation of the history: the ids of its attempts, as the trace has them.
     pub calls: Vec<Vec<CallId>>,
-    /// For each operation of the history: the client's own number for its session, and how many replicas had to answer, if the
-    /// operation set that.
-    scripted: Vec<(u32, Option<u32>)>,
+    /// For each operation of the history: the client's own number for its session, and how many replicas had to answer and its
+    /// sizes, if the operation set those.
+    scripted: Vec<(u32, Option<u32>, Option<RequestSizes>)>,
     /// For each operation of the history: the number of its attempts.
     attempts: Vec<u32>,
     /// For each operation of the history: the target that answered it, or else the one that was asked last.
@@ -103,14 +103,14 @@ impl Recording {
     /// Adds an operation that has ended, in whatever order.
     pub(super) fn add(&mut self, client: u32, ended: EndedOperation) {
         let EndedOperation { planned, session, replaced, invoked, completed, contacts, calls, outcome, .. } = ended;
-        let Planned { number, at: intended, request, answers, .. } = planned;
+        let Planned { number, at: intended, request, answers, sizes, .. } = planned;
         self.attempts.push(contacts.len() as u32);
         self.replicas.push(ended.replica);
         if !self.omits_keys {
             self.keys.push(ended.key);
         }
         if !self.omits_details {
-            self.scripted.push((session, answers));
+            self.scripted.push((session, answers, sizes));
             self.contacts.push(contacts);
             self.calls.push(calls);
         }
@@ -182,13 +182,14 @@ impl Recording {
         let started = self.history.operations.iter().zip(&self.scripted).zip(&self.contacts);
         let mut script: Vec<_> = started
             .filter(|((operation, _), _)| operation.client == client)
-            .map(|((operation, &(session, answers)), contacts)| ScriptedOperation {
+            .map(|((operation, &(session, answers, sizes)), contacts)| ScriptedOperation {
                 number: operation.number,
                 session: Some(session),
                 at: operation.intended,
                 request: operation.request.clone(),
                 answers,
                 asks: contacts.first().copied(),
+                sizes,
             })
             .chain(self.unstarted.iter().filter(|it| it.client == client).map(|it| it.planned.clone()))
             .collect();

@@ -1,7 +1,51 @@
-//! A rate of arrivals that changes over time. Arrivals are drawn at a rate of one, and placed by inverting the expected number of
+//! Arrivals that follow a schedule of rates, or a log. They are drawn at a rate of one, and placed by inverting the expected number of
 //! arrivals up to each instant.
 
 use partita_kernel::{Span, Time};
+
+use super::log::RequestLog;
+
+/// The course of an open load over time.
+#[derive(Clone, PartialEq, Debug)]
+pub enum ArrivalSchedule {
+    Rates(RateSchedule),
+    /// A surge sends some of its requests again, or all of them several times.
+    Log(RequestLog),
+}
+
+impl ArrivalSchedule {
+    /// Returns the expected number of arrivals up to an instant.
+    pub fn expected_by(&self, at: Time) -> f64 {
+        match self {
+            Self::Rates(rates) => rates.expected_by(at),
+            Self::Log(log) => log.count_before(at) as f64,
+        }
+    }
+
+    /// Returns the last instant by which the given number of arrivals is expected, or [`Time::MAX`].
+    pub(super) fn instant_of(&self, arrivals: f64) -> Time {
+        match self {
+            Self::Rates(rates) => rates.instant_of(arrivals),
+            Self::Log(log) => log.time_of(arrivals as u64),
+        }
+    }
+
+    /// Returns the instant from which operations arrive, or `None` if none does.
+    pub fn start(&self) -> Option<Time> {
+        match self {
+            Self::Rates(rates) => rates.start(),
+            Self::Log(log) => log.times.first().copied(),
+        }
+    }
+
+    pub const fn rates(&self) -> Option<&RateSchedule> {
+        if let Self::Rates(rates) = self { Some(rates) } else { None }
+    }
+
+    pub const fn log(&self) -> Option<&RequestLog> {
+        if let Self::Log(log) = self { Some(log) } else { None }
+    }
+}
 
 /// Rates from given instants on. There are no arrivals before the first, and the last rate lasts.
 #[derive(Clone, PartialEq, Debug)]
@@ -42,14 +86,12 @@ impl RateSchedule {
         Self(segments.into())
     }
 
-    /// Returns the expected number of arrivals up to an instant.
-    pub fn expected_by(&self, at: Time) -> f64 {
+    fn expected_by(&self, at: Time) -> f64 {
         let begun = &self.0[..self.0.partition_point(|segment| segment.start <= at)];
         begun.last().map_or(0.0, |segment| segment.expected_by(at))
     }
 
-    /// Returns the instant from which operations arrive, or `None` if all rates are zero.
-    pub fn start(&self) -> Option<Time> {
+    fn start(&self) -> Option<Time> {
         self.0.iter().find(|segment| segment.rate > 0.0 || segment.slope > 0.0).map(|segment| segment.start)
     }
 
@@ -59,8 +101,7 @@ impl RateSchedule {
         begun.max_by(|one, other| one.rate.total_cmp(&other.rate)).map_or(Time::ZERO, |segment| segment.start)
     }
 
-    /// Returns the last instant by which the given number of arrivals is expected, or [`Time::MAX`].
-    pub(super) fn instant_of(&self, arrivals: f64) -> Time {
+    fn instant_of(&self, arrivals: f64) -> Time {
         let reached = &self.0[..self.0.partition_point(|segment| segment.before <= arrivals)];
         let Some(ScheduleSegment { start, rate, slope, before }) = reached.last() else { return Time::MAX };
         let rest = arrivals - before;

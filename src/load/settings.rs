@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use partita_call::Policy;
-use partita_host::{NodeId, Request};
+use partita_host::{NodeId, Request, RequestSizes};
 use partita_kernel::{Gather, Span, StreamClash, Time};
 
 use super::{Arrivals, Keys, Mix, Transactions};
@@ -108,6 +108,8 @@ pub struct ScriptedOperation {
     pub answers: Option<u32>,
     /// The target of its first attempt, whatever its session did before; `None` leaves the choice to the session.
     pub asks: Option<NodeId>,
+    /// The sizes of its request and its reply; `None` uses those of the client.
+    pub sizes: Option<RequestSizes>,
 }
 
 /// Why the settings of a load are invalid.

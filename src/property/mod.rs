@@ -41,6 +41,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use crate::course::bases::with_bases;
+use crate::course::tables::TableFiles;
 use partita_check::{Verdict, counted};
 use partita_explore::origin::{FoundBy, Origin};
 use partita_explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
@@ -236,7 +237,8 @@ impl Property {
         let read =
             |path: &Path| std::fs::read(path).map_err(|error| format!("cannot read {}: {error}", path.display()));
         let written = Document::parse(file.display().to_string(), &read(file)?);
-        let mut document = written.and_then(|it| with_bases(it, read)).map_err(|problems| problems.to_string())?;
+        let document = written.and_then(|it| with_bases(it, read)).map_err(|problems| problems.to_string())?;
+        let mut document = document.with_tables(TableFiles::beside(file, read));
 
         for (pointer, json) in &self.changes {
             document = document.set(pointer, json).map_err(|says| format!("cannot set {pointer}: {says}"))?;

@@ -149,7 +149,8 @@ pub fn requests(runs: Runs<'_>, out: &mut dyn Write) -> io::Result<()> {
                 nanoseconds(latency),
                 is_warm_up(&row, asked.intended_ns),
             ];
-            let further = row.request_cells.get(place).cloned().unwrap_or_default();
+            let mut further = row.request_cells.get(place).cloned().unwrap_or_default();
+            further.resize(Row::REQUEST_COLUMNS.len(), String::new());
             table.write(runs.labelled(&varied, &row, cells.into_iter().chain(further)))?;
         }
     }

@@ -46,8 +46,9 @@ pub use pipeline::scripted::scripted;
 pub use reader::document::Document;
 pub use reader::problem::{Place, Problem, Problems, closest};
 pub use reader::source::Source;
+pub use reader::table_loader::{TableKind, TableLoader};
 pub use reader::tree::{Member, Tree, TreeValue, escaped, unescaped};
-pub use reader::units::{Frequency, duration, in_one_unit, per_second};
+pub use reader::units::{Frequency, duration, in_one_unit, measured_nanos, per_second, time_unit};
 pub use run::deploy::RunOptions;
 pub use run::error::RunError;
 pub use {

@@ -371,6 +371,11 @@ fn conclude(
         judged_histories = ServiceEvidence::exported(&services, checks.iter().map(|check| &check.finding));
     }
 
+    let waiting_times = match &explainer {
+        Some(explainer) if needs.waiting_times => explainer.waiting_times(),
+        _ => Vec::new(),
+    };
+
     let requested_figures = needs.only_figures.map(|names| run.figures_named(&services, names));
     if requested_figures.is_none() {
         run.figures(&services);
@@ -498,6 +503,7 @@ fn conclude(
         overdue: finished.overdue,
         replica_loads,
         replica_columns: Vec::new(),
+        waiting_times,
         endpoints,
         trace_window: None,
         traffic: None,

@@ -16,7 +16,7 @@ pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode
 pub use circuits::CircuitState;
 pub use handler::{
     Aside, CallStep, ConsumerSpec, Deadlines, EndpointName, GeneratedKind, Handler, HandlerNode, HandlerStep,
-    HandlerTimer, HealthSpec, HeartbeatSpec, KeyChoice, LONG_POLL, LockSpec, SideCall, UndoSpec, Work,
+    HandlerTimer, HealthSpec, HeartbeatSpec, KeyChoice, LONG_POLL, LockSpec, SideCall, StepTime, UndoSpec, Work,
 };
 
 /// Returns a call site for a replica's calls to a service; `None` if there is no such service.

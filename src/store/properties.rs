@@ -23,6 +23,8 @@ pub struct ServiceProperties {
     pub never_computes: bool,
     /// The longest time that a request spends in the service by its settings, apart from its calls.
     pub own_time: Span,
+    /// The further time for each unit of the size of a request, and of its reply.
+    pub time_per_unit: [Span; 2],
     /// The health probes that the replicas get. They must answer [`Request::Probe`](partita_host::Request::Probe).
     pub health: Option<HealthChecks>,
     /// The counters that its replicas may increment.

@@ -54,6 +54,7 @@ mod sweep;
 mod sweep_folders;
 mod sweep_revisions;
 mod sweep_says;
+mod tables;
 mod tolerate;
 mod trace;
 mod undecided;

@@ -21,6 +21,7 @@ fn a_sweep_is_drawn() {
         "latency-cdf.svg",
         "latency-mean.svg",
         "latency-over-time.svg",
+        "latency-tail.svg",
         "latency.svg",
         "throughput.svg",
     ];

@@ -44,6 +44,7 @@ pub fn scenario(case: u64) -> Json {
     super::open_work::add_to(&mut file, case);
     super::silence::add_to(&mut file, case);
     super::defaults::add_to(&mut file, case);
+    super::measured::add_to(&mut file, case);
     file
 }
 

@@ -21,6 +21,7 @@ mod late_work;
 mod loads;
 mod locks;
 mod lost_disks;
+mod measured;
 mod measures;
 mod memory;
 mod muting;

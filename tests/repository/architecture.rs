@@ -37,7 +37,7 @@ const NEIGHBOURS: [(&str, &str); 5] =
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
 
 /// The modules that may use a crate; `docs/internals/dependencies.md` has the reasons.
-const CRATES: [(&str, &[&str]); 25] = [
+const CRATES: [(&str, &[&str]); 26] = [
     ("libm", &["kernel", "call", "service", "explore", "report"]),
     ("rand_chacha", &["kernel"]),
     ("petgraph", &["host", "check", "scenario"]),
@@ -61,7 +61,8 @@ const CRATES: [(&str, &[&str]); 25] = [
     ("clap_complete", &["cli"]),
     ("clap_mangen", &["cli"]),
     ("quick_xml", &["cli"]),
-    ("csv", &["report", "cli"]),
+    ("csv", &["report", "cli", "course"]),
+    ("jiff", &["course"]),
     ("signal_hook", &["cli"]),
     ("indicatif", &["cli"]),
     ("annotate_snippets", &["cli"]),

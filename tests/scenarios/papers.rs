@@ -83,3 +83,27 @@ fn most_requests_to_a_hundred_servers_are_slow() {
     // 500 requests give a standard error of 0.022.
     near(1.0 - mean(&rows("tail-at-scale", "1 in 100 is slow", &[], 10), "availability"), 0.63, 0.07);
 }
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn one_in_28_tenants_shares_both_workers() {
+    let scenario = support::read_document(&bundled_document("papers/shuffle-sharding"));
+    let rows: Vec<_> =
+        (0..20).map(|seed| Row::new(seed, 0, &support::run(&scenario, seed), Detail::default())).collect();
+
+    // 20,000 requests give a standard error of 0.0013.
+    near(1.0 - mean(&rows, "availability"), 1.0 / 28.0, 0.004);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn random_routing_waits_as_pollaczek_and_khinchine_say() {
+    let [random, central] =
+        ["random routing", "one queue"].map(|it| rows("random-routing", it, &[("rate", "\"2000/s\"")], 1));
+
+    // At half the capacity the mean wait is half the second moment of the work, and an arrival finds its worker busy half the time.
+    near(mean(&random, "answered_latency_mean_ns") / 1e9, 1.0 + (1.0 + 1.0 / 12.0) / 2.0, 0.03);
+    near(mean(&random, "workers.waiting_share"), 0.5, 0.015);
+    near(mean(&central, "answered_latency_mean_ns") / 1e9, 1.0, 0.015);
+    assert_eq!(mean(&central, "workers.waiting_share"), 0.0);
+}

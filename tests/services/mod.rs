@@ -48,6 +48,7 @@ mod shards;
 mod side_calls;
 mod strategies;
 mod stuck_calls;
+mod subsets;
 mod surge;
 mod swarm;
 mod tcp;

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use partita_check::Phase;
 use partita_kernel::Span;
-use partita_scenario::settings::design::{DesignFacts, FlowSelector, Replication, ServiceFacts};
+use partita_scenario::settings::design::{ClientFacts, DesignFacts, FlowSelector, Replication, ServiceFacts};
 use partita_scenario::{Document, Scenario, duration};
 use serde_json::{Value, json};
 
@@ -187,6 +187,7 @@ impl DesignFile {
         };
 
         for client in &facts.clients {
+            design.repeat_log(client, peaks);
             let Some(arrivals) = until_peak(&design.resolved["clients"][&client.name]["arrivals"], client.peak)
             else {
                 continue;
@@ -198,6 +199,22 @@ impl DesignFile {
         }
         design.await_first_elections(facts);
         design
+    }
+
+    /// Lets the log of a client last as long as any experiment, by repeating its peak or all of it.
+    fn repeat_log(&mut self, client: &ClientFacts, peaks: Peaks) {
+        if self.resolved["clients"][&client.name]["arrivals"].get("log").is_none() {
+            return;
+        }
+        let pointer = format!("/clients/{}/arrivals/log", client.name);
+        self.edit((format!("{pointer}/repeat"), json!(true)));
+
+        let Some((skip, length)) = client.peak_of_log else { return };
+        self.peaks = Some(peaks);
+        if peaks == Peaks::Held {
+            self.edit((format!("{pointer}/skip"), json!(skip.to_string())));
+            self.edit((format!("{pointer}/for"), json!(length.to_string())));
+        }
     }
 
     /// Starts each steady load after the first elections. The calls that fail in them would leave a healthy caller ejected, or its

@@ -1,5 +1,6 @@
 //! The choice of a replica, for first attempts, failovers, retries, hedges and the polls of workers.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use partita_host::{Directory, Key, NodeId, NodeSet, ReadPreference, Request};
@@ -20,6 +21,7 @@ pub struct Balancer {
     by: BalanceBy,
     /// The rule that chooses instead of `by`.
     rule: Option<Box<dyn ClonableRule>>,
+    subset: Option<u32>,
     slow_start: Option<Span>,
     outliers: Option<Outliers>,
     /// Only the balancers of call sites know their caller.
@@ -84,6 +86,7 @@ impl Balancer {
         Self {
             by: balance.by,
             rule: balance.rule.map(|initial| initial.0.boxed_clone()),
+            subset: balance.subset,
             slow_start: balance.slow_start.filter(|_| balance.by != BalanceBy::ByKey),
             outliers: balance
                 .outlier_detection
@@ -107,7 +110,7 @@ impl Balancer {
     /// Returns a new balancer with the same settings for other replicas.
     pub(super) fn for_replicas(&self, replicas: Arc<[NodeId]>) -> Self {
         let outliers = self.outliers.as_ref().map(|outliers| outliers.for_replicas(replicas.len()));
-        let balance = Balance { by: self.by, slow_start: self.slow_start, ..Balance::default() };
+        let balance = Balance { by: self.by, subset: self.subset, slow_start: self.slow_start, ..Balance::default() };
         Self {
             outliers,
             rule: self.rule.clone(),
@@ -171,16 +174,16 @@ impl Balancer {
     }
 
     /// Whether a replica is among those to choose from.
-    pub(crate) fn is_usable(&self, replica: NodeId, now: Time) -> bool {
+    pub(crate) fn is_usable(&self, replica: NodeId, key: Option<Key>, now: Time) -> bool {
         let mut usable = Vec::new();
-        self.list_usable(now, &mut usable);
+        self.list_usable(key, now, &mut usable);
         usable.into_iter().any(|index| self.replicas[index] == replica)
     }
 
     /// Whether there is a replica to choose that is not among these.
-    pub(crate) fn has_replica_besides(&self, replicas: &[NodeId], now: Time) -> bool {
+    pub(crate) fn has_replica_besides(&self, replicas: &[NodeId], key: Option<Key>, now: Time) -> bool {
         let mut usable = Vec::new();
-        self.list_usable(now, &mut usable);
+        self.list_usable(key, now, &mut usable);
         usable.into_iter().any(|index| !replicas.contains(&self.replicas[index]))
     }
 
@@ -189,12 +192,25 @@ impl Balancer {
         self.directory.has_no_ready_replica(self.service())
     }
 
-    fn list_usable(&self, now: Time, usable: &mut Vec<usize>) {
+    /// Whether each object is confined to some of the replicas.
+    pub(crate) const fn has_subsets(&self) -> bool {
+        self.subset.is_some()
+    }
+
+    fn list_usable(&self, key: Option<Key>, now: Time, usable: &mut Vec<usize>) {
         usable.clear();
         if self.has_no_ready_replica() {
             return;
         }
         usable.extend_from_slice(&self.listed);
+        if let Some(size) = self.subset.map(|size| size as usize).filter(|&size| size < usable.len()) {
+            usable.select_nth_unstable_by_key(size, |&index| {
+                Reverse((self.directory.affinity(key, self.replicas[index]), index))
+            });
+            usable.truncate(size);
+            usable.sort_unstable();
+        }
+
         if let Some(outliers) = &self.outliers {
             outliers.remove_ejected(usable, now);
         }
@@ -223,12 +239,18 @@ impl Balancer {
         }
 
         let after_refusal = query.refused.and_then(|(_, last)| self.index(last)).map(|last| last + 1);
-        if let Some(next) = self.next_in_turn(query, after_refusal) {
-            return Some(next);
+        if self.is_unrestricted(query, after_refusal) {
+            // These choices need no pass over the replicas, of which there may be thousands.
+            if let Some(next) = self.next_in_turn(query, after_refusal) {
+                return Some(next);
+            }
+            if query.refused.is_none() && self.by != BalanceBy::RoundRobin {
+                return self.choose_among_listed(query.key, now, draws);
+            }
         }
 
         let mut candidates = std::mem::take(&mut self.spare_candidates);
-        self.list_usable(now, &mut candidates);
+        self.list_usable(query.key, now, &mut candidates);
         let chosen = self.choose_among(&mut candidates, query, after_refusal, now, draws);
         self.spare_candidates = candidates;
         chosen
@@ -266,27 +288,39 @@ impl Balancer {
             return Some(leader);
         }
         let after = after_refusal.or_else(|| Some(self.index(query.pinned?)? + 1));
-        let chosen = self.apply_rule(candidates, query.key, after, now, draws)?;
+        let chosen = self.apply_rule(candidates, query.key, self.first_turn(), after, now, draws)?;
         let chosen = warming.filter(|&it| self.known[it].in_flight <= self.known[chosen].in_flight).unwrap_or(chosen);
         Some(self.replicas[chosen])
     }
 
-    /// Makes the choice of a round robin without a pass over the replicas, if only a refusal can rule out a listed one.
-    fn next_in_turn(&mut self, query: ReplicaQuery<'_>, after_refusal: Option<usize>) -> Option<NodeId> {
-        let is_plain = self.by == BalanceBy::RoundRobin
-            && (self.slow_start, query.pinned) == (None, None)
+    /// Whether only a refusal can rule out a listed replica.
+    fn is_unrestricted(&self, query: ReplicaQuery<'_>, after_refusal: Option<usize>) -> bool {
+        (self.slow_start, self.subset, query.pinned) == (None, None, None)
             && !self.prefers_zone
             && self.disconnected().is_none()
             && self.outliers.is_none()
             && !(query.needs_leader && self.has_leaders && after_refusal.is_some())
             && query.occupied.iter().all(|&replica| query.was_refused_by(replica))
-            && !(query.needs_leader && self.leader.is_some());
-        if !is_plain || self.has_no_ready_replica() {
+            && !(query.needs_leader && self.leader.is_some())
+            && !self.has_no_ready_replica()
+    }
+
+    fn choose_among_listed(&mut self, key: Option<Key>, now: Time, draws: &mut dyn Draw) -> Option<NodeId> {
+        let first_turn = self.first_turn();
+        let listed = std::mem::take(&mut self.listed);
+        let chosen = self.apply_rule(&listed, key, first_turn, None, now, draws);
+        self.listed = listed;
+        Some(self.replicas[chosen?])
+    }
+
+    /// Makes the choice of a round robin, and none for another rule.
+    fn next_in_turn(&mut self, query: ReplicaQuery<'_>, after_refusal: Option<usize>) -> Option<NodeId> {
+        if self.by != BalanceBy::RoundRobin {
             return None;
         }
 
         let which = usize::from(after_refusal.is_some());
-        let turn = self.turns[which].or(after_refusal).unwrap_or(self.listed[self.first % self.listed.len()]);
+        let turn = self.turns[which].or(after_refusal).unwrap_or_else(|| self.first_turn());
         let (earlier, later) = self.listed.split_at(self.listed.partition_point(|&index| index < turn));
         let chosen = *later.iter().chain(earlier).find(|&&index| !query.was_refused_by(self.replicas[index]))?;
         self.turns[which] = Some(chosen + 1);
@@ -309,6 +343,7 @@ impl Balancer {
         &mut self,
         candidates: &[usize],
         key: Option<Key>,
+        first_turn: usize,
         after: Option<usize>,
         now: Time,
         draws: &mut dyn Draw,
@@ -340,13 +375,17 @@ impl Balancer {
             BalanceBy::ByKey => all.max_by_key(|&index| self.directory.affinity(key, self.replicas[index])),
             BalanceBy::RoundRobin | BalanceBy::TwoChoices | BalanceBy::LeastRequest => {
                 let which = usize::from(after.is_some());
-                let turn = self.turns[which].or(after).unwrap_or(self.listed[self.first % self.listed.len()]);
+                let turn = self.turns[which].or(after).unwrap_or(first_turn);
                 let load = |index: &usize| if self.by == BalanceBy::LeastRequest { in_flight(index) } else { 0 };
                 let chosen = all.min_by_key(|index| (load(index), self.distance(turn, *index)))?;
                 self.turns[which] = Some(chosen + 1);
                 Some(chosen)
             }
         }
+    }
+
+    fn first_turn(&self) -> usize {
+        self.listed[self.first % self.listed.len()]
     }
 
     /// Returns the number of steps from one replica to another, wrapping around.

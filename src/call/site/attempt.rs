@@ -17,11 +17,11 @@ impl CallSite {
     pub(super) fn send(&mut self, ticket: Ticket, parent: Option<u32>, until: Time, (now, draws): Present<'_>) {
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
 
-        // A hedge avoids every replica that the call has tried, while another is left.
+        // A hedge, or a retry within a subset, avoids every replica that the call has tried, while another is left.
         let mut avoided = call.occupied();
         if !call.tried.is_empty() {
             let all_tried = [&avoided[..], &call.tried].concat();
-            if self.balancer.of(call.shard).has_replica_besides(&all_tried, now) {
+            if self.balancer.of(call.shard).has_replica_besides(&all_tried, call.key, now) {
                 avoided = all_tried;
             }
         }
@@ -55,8 +55,11 @@ impl CallSite {
             return self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
         };
         // The balancer chooses even if the caller has, so that a replayed operation shifts no later choice.
-        let to =
-            call.first.take().filter(|&first| self.balancer.of(call.shard).is_usable(first, now)).unwrap_or(chosen);
+        let to = call
+            .first
+            .take()
+            .filter(|&first| self.balancer.of(call.shard).is_usable(first, call.key, now))
+            .unwrap_or(chosen);
         if to != chosen {
             self.balancer.of(call.shard).has_chosen(to);
             call.pinned = Some(to);
@@ -81,8 +84,11 @@ impl CallSite {
         call.may_have_changed |=
             call.may_change && matches!(outcome, Conclusion::Failed(FailureKind::Lost | FailureKind::Timeout, _));
 
-        if matches!(outcome, Conclusion::Failed(..)) && self.guards.iter().any(|it| matches!(it, Guard::Hedge(_))) {
-            call.tried.push(replica);
+        if matches!(outcome, Conclusion::Failed(..)) {
+            let moves_within_subset = self.balancer.first().has_subsets() && self.redispatch != Some(false);
+            if moves_within_subset || self.guards.iter().any(|it| matches!(it, Guard::Hedge(_))) {
+                call.tried.push(replica);
+            }
         }
 
         let redirect = if let Ok(Reply::NotDone(NotDone::Redirect(named))) = result { Some(*named) } else { None };

@@ -4,6 +4,7 @@
 
 use partita_host::{
     CONNECTIONS, EXPIRED_AT_WORK, GROUP_LAG, MESSAGES, REFUSED_CONNECTIONS, REQUESTS, RETRANSMISSIONS, WAITED,
+    WAITING_SHARE,
 };
 
 use super::spec::ColumnPlace::{self, End, EndIfOtherIsZero, EndIfZero, Middle};
@@ -40,7 +41,7 @@ static ROWS: &[FigureSpec] = &[
     row("items_done", Count, Client, Load, Middle).worse_if_lower().costing(Concern::Work).showing(Symptom::Batch),
     // Throughput, and the latency of answered operations.
     row("throughput_per_second", Number, AllClients, Load, End).worse_if_lower().showing(Symptom::Unanswered),
-    row("answered_latency_mean", Time, AllClients, Load, End).showing(Symptom::LateAnswers(None)),
+    row("answered_latency_mean", Time, Clients, Load, End).showing(Symptom::LateAnswers(None)),
     row("answered_latency_p50", Time, AllClients, Load, End)
         .pooled_over_answered(500)
         .costing(Concern::Clients)
@@ -94,6 +95,7 @@ static ROWS: &[FigureSpec] = &[
         .costing(Concern::Clients)
         .showing(Symptom::Waits),
     row("total_waiting_time", Time, Service, Load, End).showing(Symptom::Waits),
+    row(WAITING_SHARE, Share, Service, Load, End).by(Declaration).showing(Symptom::Waits),
     row("requests", Count, Service, Load, Middle).neutral(),
     row("share_of_requests", Share, Service, Load, Middle).neutral(),
     row("most_connections", Count, Service, Load, Middle).costing(Concern::Resources),

@@ -13,7 +13,7 @@ use partita_kernel::Span;
 
 pub use clients::{ServedByPhase, ServedCounts, figures_of_part, load_figures, served_by_phase};
 pub use data::service_figures;
-pub use performance::{MeasuredTime, performance_figures};
+pub use performance::{MeasuredTime, mean_latency_of, performance_figures};
 pub use spec::{ColumnPlace, Concern, CountedBy, FigureExtent, FigureSpec, FigureSymptom, FigureUnit};
 
 /// A named measurement of a run.

@@ -127,6 +127,20 @@ pub fn performance_figures(
     quantities.into_iter().map(|(name, quantity)| Figure { name, subject: Subject::Run, quantity }).collect()
 }
 
+/// Returns the mean latency of the answers to one client's operations.
+pub fn mean_latency_of<'a>(client: &str, operations: impl Iterator<Item = Counted<'a>>, windows: &Windows) -> Figure {
+    let mut sum = LatencySum::default();
+    for operation in operations.filter(|it| it.outcome.is_answered() && windows.contains(Phase::Always, it.intended))
+    {
+        sum.add(operation);
+    }
+    Figure {
+        name: MEAN,
+        subject: Subject::Client(client.to_owned()),
+        quantity: time(sum.mean().map(Span::from_nanos)),
+    }
+}
+
 /// Returns the distribution of staleness over the reads that were due from `since` on and had a write to see.
 pub(super) fn staleness(reads: &[Freshness], history: &History, since: Time) -> Vec<(&'static str, Quantity)> {
     let is_judged = |it: &&Freshness| it.first_write.is_some() && history.operations[it.read].intended >= since;

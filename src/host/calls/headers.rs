@@ -6,6 +6,7 @@ use std::num::NonZeroU64;
 use partita_kernel::{Draw, FateKey, Purpose, stable_hash, stable_hash_str};
 
 use super::call_packet::CallPacket;
+use super::sizes::RequestSizes;
 use crate::core::Core;
 use crate::event::{Body, Outgoing};
 use crate::{CallId, Context, Node, ReadPreference, Reply, RequestId};
@@ -33,6 +34,7 @@ pub struct Headers {
     /// The path of the call that generated this request; 0 for the request of a client.
     source: u64,
     fencing_token: Option<NonZeroU64>,
+    sizes: RequestSizes,
     /// The read preference and the session. Neither passes through a queue, because a worker does not act in the sender's session.
     reads: ReadPreference,
     session: Option<NonZeroU64>,
@@ -40,9 +42,10 @@ pub struct Headers {
     is_undoable: bool,
 }
 
-/// The marker that follows a fencing token in serialised headers. Without a token that position has the operation's id, which is 0
-/// or odd.
+/// The markers that follow the optional parts of serialised headers. Without these parts, that position has the operation's id, which
+/// is 0 or odd.
 const AFTER_TOKEN: u64 = 2;
+const AFTER_SIZES: u64 = 4;
 
 impl Hash for Headers {
     /// Empty headers are not in the digest.
@@ -140,23 +143,28 @@ impl Headers {
     /// Serialises the headers, for example for a disk.
     pub fn to_numbers(self) -> impl Iterator<Item = u64> {
         let token = self.fencing_token().into_iter().flat_map(|token| [token, AFTER_TOKEN]);
-        token.chain([self.endpoint.map_or(0, |endpoint| endpoint.0.get()), self.operation, self.path, self.source])
+        let sizes = (self.sizes != RequestSizes::default()).then_some([self.sizes.0, AFTER_SIZES]);
+        token.chain(sizes.into_iter().flatten()).chain([
+            self.endpoint.map_or(0, |endpoint| endpoint.0.get()),
+            self.operation,
+            self.path,
+            self.source,
+        ])
     }
 
     /// Deserialises the result of [`Self::to_numbers`]; returns `None` if the input is truncated.
     pub fn from_numbers(mut next: impl FnMut() -> Option<u64>) -> Option<Self> {
-        let (fencing_token, endpoint, operation) = match (next()?, next()?) {
-            (token, AFTER_TOKEN) => (NonZeroU64::new(token), next()?, next()?),
-            (endpoint, operation) => (None, endpoint, operation),
-        };
-        Some(Self {
-            fencing_token,
-            endpoint: NonZeroU64::new(endpoint).map(EndpointId),
-            operation,
-            path: next()?,
-            source: next()?,
-            ..Self::default()
-        })
+        let mut headers = Self::default();
+        loop {
+            match (next()?, next()?) {
+                (token, AFTER_TOKEN) => headers.fencing_token = NonZeroU64::new(token),
+                (sizes, AFTER_SIZES) => headers.sizes = RequestSizes(sizes),
+                (endpoint, operation) => {
+                    let endpoint = NonZeroU64::new(endpoint).map(EndpointId);
+                    return Some(Self { endpoint, operation, path: next()?, source: next()?, ..headers });
+                }
+            }
+        }
     }
 }
 
@@ -176,6 +184,16 @@ impl Headers {
     #[must_use]
     pub const fn in_session(self, session: u64) -> Self {
         Self { session: NonZeroU64::new(session.wrapping_add(1)), ..self }
+    }
+
+    #[must_use]
+    pub const fn with_sizes(self, sizes: RequestSizes) -> Self {
+        Self { sizes, ..self }
+    }
+
+    /// Returns the sizes of the client's request. All calls and messages that it causes have them too.
+    pub const fn sizes(&self) -> RequestSizes {
+        self.sizes
     }
 
     /// Returns the id of the client's operation, or 0.

@@ -17,5 +17,6 @@ pub(crate) mod read_preference;
 pub(crate) mod request;
 pub(crate) mod returns;
 pub(crate) mod shards;
+pub(crate) mod sizes;
 pub(crate) mod terms;
 pub(crate) mod withheld;

@@ -15,7 +15,8 @@ use partita_kernel::{Span, Table, Time};
 use super::request_work::AcceptedRequest;
 use super::run_queue::JobEnd;
 use crate::core::{Core, scale};
-use crate::event::{Event, Task, class};
+use crate::event::{Event, Outgoing, Task, class};
+use crate::internals::Internals;
 use crate::speed::SpeedChange;
 use crate::telemetry::readings::{COMPUTED, FOR_CORE, ReadingKind};
 use crate::{NodeId, Simulation};
@@ -132,6 +133,15 @@ impl Computations {
 
     pub(crate) fn reset(&mut self) {
         *self = Self::new(self.cores);
+    }
+}
+
+impl Internals<'_> {
+    /// Whether the last computation that this callback has asked for will find all cores taken.
+    pub fn lacks_core(&self) -> bool {
+        let computations = &self.core.parts[self.me.0 as usize].computations;
+        let asked = self.core.outbox.iter().filter(|outgoing| matches!(outgoing, Outgoing::Compute { .. })).count();
+        computations.held() + asked as u64 > computations.cores.into()
     }
 }
 

@@ -63,6 +63,9 @@ impl Readings {
 /// The name of a measure: the time that a request or message has waited in one queue.
 pub const WAITED: &str = "waited";
 
+/// The count of the requests that had to wait. Its figure is their share of all requests.
+pub const WAITING_SHARE: &str = "waiting_share";
+
 /// The name of a counter: requests whose callers timed out while they were being processed.
 pub const EXPIRED_AT_WORK: &str = "expired_while_working";
 

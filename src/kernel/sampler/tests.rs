@@ -240,3 +240,21 @@ fn gamma_weibull_and_an_offset_have_their_moments() {
     check(Sampler::weibull(millisecond, 0.5).unwrap(), 2.0, 20.0);
     check(Sampler::weibull(millisecond, 1.0).unwrap().shifted(Span::from_millis(3)), 4.0, 1.0);
 }
+
+#[test]
+fn samples_are_equally_likely_and_bounds_replace_the_values_beyond_them() {
+    let [low, middle, high] = [2, 5, 7].map(Span::from_millis);
+    let samples = Sampler::samples([9, 1, 5, 1].map(Span::from_millis).into()).unwrap().bounded(low, high).unwrap();
+
+    let mut draws = SplitMix64::new(1);
+    let drawn: Vec<_> = (0..40_000).map(|_| samples.sample(&mut draws)).collect();
+    let counts = [low, middle, high].map(|value| drawn.iter().filter(|&&it| it == value).count());
+    assert_eq!(counts.iter().sum::<usize>(), drawn.len());
+    // The standard deviation of a count is at most 100.
+    assert!(
+        counts.iter().zip([20_000, 10_000, 10_000]).all(|(count, expected)| count.abs_diff(expected) < 400),
+        "{counts:?}"
+    );
+
+    assert!(Sampler::samples(Vec::new()).is_err() && Sampler::constant(low).bounded(high, low).is_err());
+}

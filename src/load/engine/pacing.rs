@@ -45,7 +45,8 @@ impl Load {
 
         let at = simulation.now();
         let endpoint = state.endpoints.get(&number).copied();
-        let planned = Planned { number, at, session: None, request, endpoint, answers: None, asks: None };
+        let planned =
+            Planned { number, at, session: None, request, endpoint, answers: None, asks: None, sizes: None };
         if let Some((session, planned)) = state.place(planned) {
             self.start(simulation, client, session, planned);
         }
@@ -65,7 +66,7 @@ impl Load {
         for client in 0..self.by_node.len() as u32 {
             self.client(client).stretch_timeout(unanswered.len() as u64 + 1);
 
-            for ScriptedOperation { number, request, answers, asks, .. } in self.recording.script(client) {
+            for ScriptedOperation { number, request, answers, asks, sizes, .. } in self.recording.script(client) {
                 if unanswered.contains(&(client, number)) {
                     // The numbers of operations and of sessions from `ended` on are unused.
                     let number = ended as u64 + number;
@@ -74,7 +75,7 @@ impl Load {
                     self.plan(
                         simulation,
                         client,
-                        Planned { number, at, session, request, endpoint: None, answers, asks },
+                        Planned { number, at, session, request, endpoint: None, answers, asks, sizes },
                     );
                 }
             }

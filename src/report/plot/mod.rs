@@ -43,7 +43,7 @@ impl Plot {
     }
 
     /// The names of the standard plots, which do not depend on a chosen figure, the most telling first.
-    pub const STANDARD: [&str; 10] = [
+    pub const STANDARD: [&str; 11] = [
         "holding",
         "availability",
         "latency",
@@ -52,6 +52,7 @@ impl Plot {
         "availability-over-time",
         "latency-over-time",
         "latency-cdf",
+        "latency-tail",
         "holding-heat",
         "availability-heat",
     ];

@@ -73,6 +73,7 @@ impl Study<'_> {
             ("availability", ("availability", &|summary| summary.availability), InconclusiveRuns::Included),
         ];
         let mut plots = vec![Plot::of_chart("latency-cdf", self.latency_distribution())];
+        plots.push(Plot::of_chart("latency-tail", self.latency_tail()));
         plots.extend(shares.iter().filter_map(|&(name, series, treatment)| {
             self.over_value(name, (series.0, Unit::Share), &[series], treatment)
         }));
@@ -195,6 +196,27 @@ impl Study<'_> {
     fn latency_distribution(&self) -> Chart {
         let curves = self.latencies.iter().map(|latencies| visible_steps(&latencies.distribution()));
         self.distribution(("latency", Unit::Time), "operations", curves.collect())
+    }
+
+    /// Plots the share of the operations that took longer than each latency. The axis is logarithmic, so a curve ends before its zero.
+    fn latency_tail(&self) -> Chart {
+        let mut curves = Vec::new();
+        for latencies in self.latencies {
+            let corners = visible_steps(&latencies.distribution()).into_iter().filter(|corner| corner.y < 1.0);
+            curves.push(corners.map(|corner| Point::exact(corner.x, 1.0 - corner.y)).collect::<Vec<_>>());
+        }
+
+        let (latencies, mut shares): (Vec<_>, Vec<_>) =
+            curves.iter().flatten().map(|point| (point.x, point.y)).unzip();
+        shares.extend([0.1, 1.0]);
+        let x = Axis::new("latency", &Domain::Amounts(Unit::Time), &latencies, calls_for_logarithm(&latencies));
+
+        let mut chart = Chart::new(self.scenario, x, ("", Unit::Share), self.labelled(curves));
+        chart.y = Axis::new("operations that took longer", &Domain::Amounts(Unit::Share), &shares, true);
+        if self.latencies.iter().any(|it| it.distribution().last().is_some_and(|&(_, share)| share < 1.0)) {
+            chart.notes.push("An operation without an answer counts as longer than all others.".to_owned());
+        }
+        chart
     }
 
     fn distribution(&self, (name, unit): (&str, Unit), counted: &str, curves: Vec<Vec<Point>>) -> Chart {

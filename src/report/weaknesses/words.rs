@@ -424,8 +424,8 @@ pub(super) fn remark(review: &Review, remark: &Remark) -> String {
             format!("No fault waited for the timers beyond {wait} of {} or its callers.", quoted(services))
         }
         Remark::NoEffect(count) => format!("{} tested nothing, because no call or work met the fault.", counted(*count, "experiment")),
-        Remark::Schedule { stays_at_peak: true } => "Each schedule of arrivals was held at its peak.".to_owned(),
-        Remark::Schedule { stays_at_peak: false } => "The design cannot carry the peak of its schedule for long, so faults were partly judged at the load after it.".to_owned(),
+        Remark::Schedule { stays_at_peak: true } => "Each schedule or log of arrivals was held at its peak.".to_owned(),
+        Remark::Schedule { stays_at_peak: false } => "The design cannot carry the peak of its schedule or log for long, so faults were partly judged at a lower load.".to_owned(),
         Remark::UntracedCalls(programs) => format!(
             "Partita does not see which request causes a call of {}, so it did not test whether one bad replica behind it harms more \
              than its share.",

@@ -113,8 +113,7 @@ impl LoadRecipe {
     /// Returns the time in which the clients start enough operations for a check.
     pub(super) fn shortest_run(&self, base: &Scenario) -> Span {
         let generated = base.clients.iter().filter(|client| is_generated(client));
-        let rate: f64 =
-            generated.map(|client| lowest_rate(&base.resolved["clients"][&client.name]["arrivals"])).sum();
+        let rate: f64 = generated.map(|client| own_rate(base, client)).sum();
         let own =
             if self.may_exceed_rate || rate == 0.0 { Span::ZERO } else { Span::from_nanos((1e9 / rate) as u64) };
         share(self.interval.max(own).times(FEWEST_OPERATIONS).min(base.duration), 1_000)
@@ -142,7 +141,7 @@ impl LoadRecipe {
 
             let name_of_reader = format!("{}{READER_SUFFIX}", client.name);
             let is_split = self.has_separate_readers && may_split(base, client, &written, &name_of_reader);
-            self.set_rate(&mut written, client, interval.times(generated), if is_split { 2 } else { 1 });
+            self.set_rate(&mut written, (base, client), interval.times(generated), if is_split { 2 } else { 1 });
 
             let reader = is_split.then(|| split_off_reader(&mut written));
             clients.insert(client.name.clone(), written);
@@ -198,7 +197,7 @@ impl LoadRecipe {
     }
 
     /// Lets `parts` copies of a client together start an operation about every `interval`.
-    fn set_rate(&self, written: &mut Value, client: &ClientSpec, interval: Span, parts: u64) {
+    fn set_rate(&self, written: &mut Value, (base, client): (&Scenario, &ClientSpec), interval: Span, parts: u64) {
         if let Workload::Generated(generated) = &client.written.workload
             && let Arrivals::ClosedLoop { sessions, .. } = generated.arrivals
         {
@@ -209,7 +208,7 @@ impl LoadRecipe {
 
         let mut rate = 1e9 / interval.as_nanos() as f64;
         if !self.may_exceed_rate {
-            rate = rate.min(lowest_rate(&written["arrivals"]));
+            rate = rate.min(own_rate(base, client));
         }
         let per_hour = (rate * 3_600.0) as u64 / parts;
         written["arrivals"] = json!({ "poisson": format!("{}/h", per_hour.max(1)) });
@@ -238,6 +237,14 @@ pub(super) const fn is_generated(client: &ClientSpec) -> bool {
 /// Behind a service that makes calls, the replica that gets a request matters more than the errors of the client.
 fn may_get_driver(base: &Scenario, client: &ClientSpec) -> bool {
     !client.written.has_guards_or_balancer() && base.services[client.service].what.declaration().calls.is_empty()
+}
+
+/// Returns the rate that a client of the file is known to send: the mean of its log, or else its lowest rate.
+pub(super) fn own_rate(base: &Scenario, client: &ClientSpec) -> f64 {
+    match client.written.log() {
+        Some(log) => log.mean_rate(),
+        None => lowest_rate(&base.resolved["clients"][&client.name]["arrivals"]),
+    }
 }
 
 /// Returns the lowest positive rate of an arrival process, in operations a second.

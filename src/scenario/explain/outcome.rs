@@ -130,6 +130,8 @@ pub struct Run {
     pub replica_loads: Vec<ReplicaLoad>,
     /// The series of all replicas, if they were asked for.
     pub replica_columns: Vec<ReplicaColumn>,
+    /// For each operation of the history, the time that it has spent in waiting lines, if that was asked for and recorded.
+    pub waiting_times: Vec<Option<Span>>,
     /// The endpoints, if the run kept its trace.
     pub endpoints: CallEndpoints,
     /// The part of the run that the trace and the spans cover, if they are an excerpt.

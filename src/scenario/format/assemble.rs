@@ -16,7 +16,9 @@ use crate::format::layout::Layout;
 use crate::format::network::{LinkChanges, NetworkSpec};
 use crate::format::synonyms::problems_with_synonyms;
 use crate::format::written::{WrittenFile, file};
-use crate::format::{client_timeouts, extends, faults, nemesis, neutral_faults, parameters, points, tcp};
+use crate::format::{
+    client_timeouts, extends, faults, nemesis, neutral_faults, parameters, points, round_trips, tcp,
+};
 use crate::lint::fencing::check_fences;
 use crate::lint::flow::Flow;
 use crate::lint::operations::{check_comparisons, check_requests};
@@ -250,10 +252,11 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         let with_latency = written.network.between.iter().filter(|(_, changes)| changes.has_latency());
         let pairs = Vec::from_iter(with_latency.map(|(zones, _)| zones));
         unstated::check_repeated_pairs(&pairs, problems);
-        if !written.network.base.has_latency() {
+        if !written.network.base.has_latency() && written.network.round_trips.is_none() {
             unstated::check_distances(&scenario, &pairs, problems);
         }
         crate::lint::schedules::check_starts(&mut scenario, &places, problems);
+        crate::lint::logs::warn(&mut scenario, &places);
         shards::check_routing(&scenario, &places, problems);
         shards::check_expectations(&scenario, problems);
         if scenario.has_processes() {
@@ -438,13 +441,18 @@ fn replica(
 type Links = (Vec<(ZoneId, ZoneId, Link)>, Vec<(NodeId, NodeId, Link)>);
 
 fn links(network: &NetworkSpec, base: &Link, layout: &Layout, problems: &mut Problems) -> Links {
-    let mut zone_links = Vec::new();
+    let mut measured = BTreeMap::new();
+    if let Some(matrix) = &network.round_trips {
+        measured = round_trips::links(matrix, &layout.zone_names(), base, problems);
+    }
+
+    let mut zone_links: Vec<_> = measured.iter().map(|(&(from, to), link)| (from, to, link.clone())).collect();
     for ([one, other], changes) in &network.between {
         let (one, other) = (layout.zone(one, problems), layout.zone(other, problems));
         let (Some(one), Some(other)) = (one, other) else { continue };
-        let link = changes.applied_to(base);
-        zone_links.push((one, other, link.clone()));
-        zone_links.push((other, one, link));
+        for (from, to) in [(one, other), (other, one)] {
+            zone_links.push((from, to, changes.applied_to(measured.get(&(from, to)).unwrap_or(base))));
+        }
     }
     let mut node_links = Vec::new();
     for (from, to, changes) in &network.links {

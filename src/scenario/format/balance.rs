@@ -6,6 +6,7 @@ use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
 use crate::lint::guard_remarks::of_balance;
 use crate::model::policies::Policies;
+use crate::model::service::MOST_HANDLERS;
 use crate::reader::input::{
     Fields, Kind, Role, Shape, Tuning, bare, boolean, count, either, kind, number, object, one_of, positive_duration,
     ratio, remarking, untagged, untagged_for_field,
@@ -61,6 +62,12 @@ pub(crate) fn balance(policies: &Policies) -> Shape<Balance> {
                     .tuned(Tuning::Among(&PLAIN_RULES))
                     .tuned(Tuning::Keeps("by_key")),
                 "round_robin",
+            );
+            let subset = fields.maybe(
+                "subset",
+                "Shuffle sharding: the number of listed replicas that each object may use. The rule chooses among them, and retries and \
+                 hedges go to another of them. By default an object may use all.",
+                count(1..=MOST_HANDLERS).role(Role::Other).tuned(Tuning::Fixed),
             );
             let with_replacement = fields.maybe(
                 "with_replacement",
@@ -119,7 +126,8 @@ pub(crate) fn balance(policies: &Policies) -> Shape<Balance> {
                 draws_with_replacement,
                 connect_timeout: connect_timeout?,
                 by,
-slow_start: slow_start?,
+                subset: subset?,
+                slow_start: slow_start?,
                 prefers_zone: prefers_zone?.unwrap_or(false),
                 redispatch: redispatch?,
                 passes_errors: passes_errors?.flatten(),

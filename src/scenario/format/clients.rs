@@ -6,9 +6,10 @@ use std::sync::Arc;
 use partita_host::{Key, Request};
 use partita_kernel::{Sampler, Span, Time};
 use partita_load::{
-    Answers, Arrivals, Generated, Inserts, Keys, Mix, MixEntry, OperationKind, Rate, RateSchedule, ScriptedOperation,
-    Spacing, Transactions, Workload,
+    Answers, ArrivalSchedule, Arrivals, Generated, Inserts, Keys, Mix, MixEntry, OperationKind, Rate, RateSchedule,
+    ScriptedOperation, Spacing, Transactions, Workload,
 };
+use serde_json::json;
 
 use crate::format::distribution::distribution;
 use crate::format::network::empty;
@@ -24,7 +25,9 @@ use crate::reader::units;
 mod batch;
 mod calling;
 mod endpoints;
+mod log;
 mod schedule;
+pub(crate) mod sizes;
 mod transactions;
 mod weights;
 
@@ -33,6 +36,8 @@ pub use calling::DRIVER_FIELDS;
 pub(super) use calling::USUAL_TIMEOUT;
 use calling::{Calling, calling};
 pub(crate) use endpoints::MOST_ENDPOINTS;
+use log::WrittenLog;
+use sizes::sizes;
 use transactions::{element, value};
 use weights::{Listed, Operations, weights};
 
@@ -67,12 +72,21 @@ pub(crate) fn client(policies: &Policies) -> Shape<WrittenClient> {
             "The contents of transactions; only where `operations` has some.",
             object(transactions::transactions),
         );
+
+        // A search that replaces a log by another load keeps its objects and its mean sizes, through these defaults.
+        let log = if let Some(Some(ArrivalProcess::Logged(log))) = &arrivals { Some(&**log) } else { None };
+        let last_key = log.and_then(|written| written.log.keys.iter().max());
+        let has_written_keys = fields.has("keys") || last_key.is_some();
         let keys = fields.optional(
             "keys",
-            "The choice of objects. Clients share them: key 3 of one is key 3 of another. Required if `hits` judges its reads.",
+            "The choice of objects, unless a log has them. Clients share them: key 3 of one is key 3 of another. Required if `hits` \
+             judges its reads.",
             tagged("choice of keys", keys()),
-            "single",
+            last_key.map_or(json!("single"), |last| json!({ "uniform": { "count": last.0 + 1 } })),
         );
+        let mean_sizes = log.map(|written| written.mean_sizes).unwrap_or_default();
+        let sizes = sizes(fields, "its requests, unless a log or a script has sizes", mean_sizes);
+
         let patience = fields.maybe(
             "patience",
             "The distribution of the time after which an operation is given up; `timeout` is its upper limit.",
@@ -100,12 +114,20 @@ pub(crate) fn client(policies: &Policies) -> Shape<WrittenClient> {
         );
         let calling = calling(fields, policies);
         let (operations, endpoints) = ClientEndpoints::read(fields, operations?, by_endpoint?)?;
+        if let Some(log) = log {
+            endpoints.check_logged(fields, &log.endpoint_names, &operations.0)?;
+        }
+
+        let log_clock = log.map(|written| written.clock);
         let (arrivals, sessions) = (arrivals?, sessions?);
         let batch = if let Some(ArrivalProcess::Batch(job)) = arrivals { Some(job) } else { None };
-        let schedule =
-            if let Some(ArrivalProcess::Scheduled(it, _)) = &arrivals { Some(Arc::clone(it)) } else { None };
-        let process = (arrivals, sessions.and_then(NonZeroU32::new));
+        let process = (arrivals.as_ref(), sessions.and_then(NonZeroU32::new));
         let (workload, asks) = workload(fields, process, operations, transactions?, keys?)?;
+        let schedule = match arrivals {
+            Some(ArrivalProcess::Scheduled(rates, _)) => Some(Arc::new(ArrivalSchedule::Rates(rates))),
+            Some(ArrivalProcess::Logged(written)) => Some(Arc::new(ArrivalSchedule::Log(written.log))),
+            _ => None,
+        };
         let workload = endpoints.applied_to(workload);
         let Calling { timeout, policy, guarded } = calling?;
         Some(WrittenClient {
@@ -115,12 +137,14 @@ pub(crate) fn client(policies: &Policies) -> Shape<WrittenClient> {
             workload,
             batch,
             schedule,
+            log_clock,
+            sizes: sizes?.unwrap_or_default(),
             patience: patience?,
             asks,
             endpoints,
             timeout,
             has_written_timeout: fields.has("timeout"),
-            has_written_keys: fields.has("keys"),
+            has_written_keys,
             answers: answers?,
             inserts: inserts?,
             reads: reads?.unwrap_or_default(),
@@ -142,7 +166,7 @@ fn operations(fields: &mut Fields<'_>) -> Option<Operations> {
 
 fn workload(
     fields: &mut Fields<'_>,
-    (arrivals, sessions): (Option<ArrivalProcess>, Option<NonZeroU32>),
+    (arrivals, sessions): (Option<&ArrivalProcess>, Option<NonZeroU32>),
     (weights, script): Operations,
     transactions: Option<Transactions>,
     keys: Keys,
@@ -178,11 +202,11 @@ fn workload(
         return None;
     };
     let start = if let ArrivalProcess::Batch(job) = process { job.start } else { Time::ZERO };
+    let unchanged = Rate::new(NonZeroU64::MIN, Span::from_secs(1))?;
     let arrivals = match process {
-        ArrivalProcess::Open(rate, spacing) => Arrivals::Open { rate, spacing, sessions },
-        ArrivalProcess::Scheduled(_, spacing) => {
-            Arrivals::Open { rate: Rate::new(NonZeroU64::MIN, Span::from_secs(1))?, spacing, sessions }
-        }
+        &ArrivalProcess::Open(rate, spacing) => Arrivals::Open { rate, spacing, sessions },
+        &ArrivalProcess::Scheduled(_, spacing) => Arrivals::Open { rate: unchanged, spacing, sessions },
+        ArrivalProcess::Logged(_) => Arrivals::Open { rate: unchanged, spacing: Spacing::Constant, sessions },
         ArrivalProcess::Closed(..) if sessions.is_some() => {
             fields.refuse("sessions", "a closed loop sets its own number of sessions");
             return None;
@@ -194,7 +218,7 @@ fn workload(
         ArrivalProcess::Batch(job) => {
             Arrivals::ClosedLoop { think: Sampler::constant(Span::ZERO), sessions: job.sessions }
         }
-        ArrivalProcess::Closed(think, sessions) => Arrivals::ClosedLoop { think, sessions },
+        ArrivalProcess::Closed(think, sessions) => Arrivals::ClosedLoop { think: think.clone(), sessions: *sessions },
     };
     let transactions = transactions.unwrap_or_default();
     let generated = Generated { arrivals, operations, transactions, keys, start };
@@ -205,7 +229,8 @@ fn workload(
 #[derive(Clone, Debug)]
 enum ArrivalProcess {
     Open(Rate, Spacing),
-    Scheduled(Arc<RateSchedule>, Spacing),
+    Scheduled(RateSchedule, Spacing),
+    Logged(Box<WrittenLog>),
     Closed(Sampler, NonZeroU32),
     Batch(BatchJob),
 }
@@ -228,7 +253,12 @@ fn arrivals() -> Vec<Kind<ArrivalProcess>> {
         kind(
             "schedule",
             "An open loop whose rate changes over time.",
-            object(schedule::schedule).map(|(rates, spacing)| ArrivalProcess::Scheduled(Arc::new(rates), spacing)),
+            object(schedule::schedule).map(|(rates, spacing)| ArrivalProcess::Scheduled(rates, spacing)),
+        ),
+        kind(
+            "log",
+            "An open loop that replays measured requests, each at its own time.",
+            object(log::log).map(|log| ArrivalProcess::Logged(Box::new(log))),
         ),
         kind(
             "closed",
@@ -329,8 +359,10 @@ fn scripted(fields: &mut Fields<'_>) -> Option<Listed> {
         name().spanned(),
     );
     let endpoint = fields.maybe("endpoint", "The endpoint that it asks for; by default none.", name().spanned());
+    let sizes = sizes(fields, "the request", [None; 2]);
     let (number, session, request, answers) = (number?, session?, request?, answers?);
-    let operation = ScriptedOperation { number, session, at: Time::ZERO + at?, request, answers, asks: None };
+    let operation =
+        ScriptedOperation { number, session, at: Time::ZERO + at?, request, answers, asks: None, sizes: sizes? };
     Some((operation, asks?, endpoint?))
 }
 

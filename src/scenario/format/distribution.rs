@@ -3,10 +3,13 @@
 use partita_check::BILLION;
 use partita_kernel::{Sampler, SamplerError, Span};
 
+use crate::format::series::{self, A_TIME, series, span_of};
+use crate::format::tables::declare_source;
 use crate::reader::input::{
     Fields, Kind, Shape, Tuning, duration, either, kind, named, non_empty_list, number, object, positive_duration,
     ratio,
 };
+use crate::reader::table_loader::TableKind;
 
 /// A distribution of durations.
 pub fn distribution() -> Shape<Sampler> {
@@ -16,7 +19,14 @@ pub fn distribution() -> Shape<Sampler> {
 fn with_offset(fields: &mut Fields<'_>) -> Option<Sampler> {
     let sampler = fields.kind("distribution", kinds());
     let offset = fields.maybe("offset", "A constant that is added to every value.", duration());
-    Some(offset?.into_iter().fold(sampler?, Sampler::shifted))
+    let low = fields.maybe("at_least", "A shorter value, including `offset`, becomes this one.", duration());
+    let high = fields.maybe("at_most", "A longer value, including `offset`, becomes this one.", duration());
+
+    let sampler = offset?.into_iter().fold(sampler?, Sampler::shifted);
+    match (low?, high?) {
+        (None, None) => Some(sampler),
+        (low, high) => accept(fields, "at_most", sampler.bounded(low.unwrap_or_default(), high.unwrap_or(Span::MAX))),
+    }
 }
 
 fn kinds() -> Vec<Kind<Sampler>> {
@@ -36,6 +46,11 @@ fn kinds() -> Vec<Kind<Sampler>> {
             "weibull",
             "A tail that is heavier than the exponential one below a `shape` of 1, and lighter above.",
             object(weibull),
+        ),
+        kind(
+            "samples",
+            "Measured durations, each with the same probability.",
+            object(samples).try_map(|samples| said(Sampler::samples(samples))),
         ),
         kind(
             "empirical",
@@ -106,6 +121,15 @@ fn weibull(fields: &mut Fields<'_>) -> Option<Sampler> {
     let scale = fields.required("scale", "63.2% of the values are shorter.", positive_duration());
     let shape = fields.required("shape", "The exponent; 1 is exponential.", number(0.05..=1_000.0));
     accept(fields, "shape", Sampler::weibull(scale?, shape?))
+}
+
+pub(crate) fn samples(fields: &mut Fields<'_>) -> Option<Vec<Span>> {
+    let values = fields.maybe("values", "The numbers, as a list or in one string with spaces.", series());
+    let unit = series::unit(fields);
+    declare_source(fields, TableKind::Samples, "Instead of `values`: a table, relative to the scenario.")?;
+
+    let (values, unit) = series::required(fields, ("values", values?), unit?)?;
+    values.parse(fields, ("values", A_TIME), |number| span_of(number, unit))
 }
 
 fn quantile(fields: &mut Fields<'_>) -> Option<(u64, Span)> {

@@ -129,7 +129,7 @@ impl Document {
         }
 
         let folder = reference.rfind(['/', '\\']).map_or("", |slash| &reference[..=slash]);
-        let base = base.with_schedules_in(folder).map_err(refusal)?;
+        let base = base.with_tables_in(folder).map_err(refusal)?;
         child.apply_set(child.on_top_of(&base)?.assembled_from(&child, &base))
     }
 

@@ -74,7 +74,7 @@ fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSi
         fields,
         "cores",
         "The number of cores: a replica does the `work` of this many requests at once, and handles this many events.",
-        count(1..=1_024).role(Role::Capacity),
+        count(1..=10_000).role(Role::Capacity),
         has_defaults.then_some(1),
     );
     let cpu = setting(

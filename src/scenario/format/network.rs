@@ -4,6 +4,7 @@ use partita_host::{Link, MOST_ZONES, TcpSettings};
 use partita_kernel::{Sampler, Span};
 
 use crate::format::distribution::distribution;
+use crate::format::round_trips::{RoundTrips, round_trips};
 use crate::format::tcp::{TCP, transport};
 use crate::reader::input::{
     Fields, Role, Shape, Spanned, bandwidth, boolean, duration, list, map, name, non_empty_list, object, ratio,
@@ -139,6 +140,7 @@ fn changes(fields: &mut Fields<'_>) -> Option<LinkChanges> {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NetworkSpec {
     pub(crate) base: LinkChanges,
+    pub(crate) round_trips: Option<Spanned<RoundTrips>>,
     /// Overrides for both directions between two zones, or for the links within a zone that is named twice.
     pub(crate) between: Vec<([Spanned<String>; 2], LinkChanges)>,
     /// Overrides for single links in one direction, identified by the names of their nodes.
@@ -149,6 +151,11 @@ pub(crate) struct NetworkSpec {
 pub(crate) fn network() -> Shape<NetworkSpec> {
     object(|fields| {
         let base = changes(fields);
+        let round_trips = fields.maybe(
+            "round_trips",
+            "Measured round trips between all zones. A message takes half of one, unless `between` has a latency.",
+            object(round_trips).role(Role::Environment).spanned(),
+        );
         let between = fields.optional(
             "between",
             "Other settings for the links between two zones, or within one, in both directions.",
@@ -162,7 +169,7 @@ pub(crate) fn network() -> Shape<NetworkSpec> {
             serde_json::json!([]),
         );
         let tcp = fields.optional(TCP, "The `tcp` of every service that has none of its own.", transport(), empty());
-        Some(NetworkSpec { base: base?, between: between?, links: links?, tcp: tcp? })
+        Some(NetworkSpec { base: base?, round_trips: round_trips?, between: between?, links: links?, tcp: tcp? })
     })
 }
 

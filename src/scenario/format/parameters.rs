@@ -1,4 +1,4 @@
-//! Named parameters and included files. Both are replaced in the tree before its fields are read, so the resolved scenario has neither.
+//! Named parameters and tables. Both are replaced in the tree before its fields are read, so the resolved scenario has neither.
 //!
 //! `"$rate"` stands for the value of a parameter, `"${rate}/s"` puts it into a string, and `$$` is a dollar sign. A file without
 //! `parameters` has no such syntax.
@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+use crate::format::tables::{self, TablePlace};
 use crate::reader::document::Document;
 use crate::reader::input::{Fields, anything, text, titled};
 use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
@@ -49,13 +50,32 @@ pub(super) fn place_of(pointer: &str, member: &Member) -> Place {
     Place { pointer: pointer.to_owned(), span: 0..0 }.child(&member.key, member.key_span.clone())
 }
 
-/// Returns the document's tree with parameters and included files substituted, and warnings about unused parameters.
-/// Returns `None` if the document has neither parameters nor included files.
+/// Returns the document's tree with parameters and tables substituted, and warnings about unused parameters. Returns `None` if the
+/// document has neither.
 pub(crate) fn expand(document: &Document, problems: &mut Problems) -> Option<(Tree, Vec<Problem>)> {
     let root = document.tree();
-    if FIELDS.iter().all(|field| root.get(field).is_none()) && document.included().is_empty() {
+    let loader = document.table_loader();
+    if FIELDS.iter().all(|field| root.get(field).is_none()) && (loader.is_none() || tables_in(root).is_empty()) {
         return None;
     }
+
+    let (mut tree, unused) = substitute(document, problems);
+    if let Some(loader) = loader
+        && problems.is_empty()
+    {
+        tables_in(&tree).iter().for_each(|table| tables::include(&mut tree, table, loader, problems));
+    }
+    Some((tree, unused))
+}
+
+/// Returns the places of the tables that a run reads.
+pub(super) fn tables_in(root: &Tree) -> Vec<TablePlace> {
+    tables::places_with_files(root, &[&FIELDS[..], &VERBATIM].concat())
+}
+
+/// Returns the document's tree with its parameters substituted, and warnings about unused ones.
+pub(super) fn substitute(document: &Document, problems: &mut Problems) -> (Tree, Vec<Problem>) {
+    let root = document.tree();
     let values = values(root, problems);
     let mut expansion = Expansion { values, used: BTreeSet::new(), added: 0, problems };
     let mut tree = root.clone();
@@ -70,8 +90,7 @@ pub(crate) fn expand(document: &Document, problems: &mut Problems) -> Option<(Tr
             .help(format!("write \"${}\" where its value belongs", it.key))
     });
     let unused = unused.collect();
-    include_schedules(&mut tree, document, problems);
-    Some((tree, unused))
+    (tree, unused)
 }
 
 /// Returns the value of each parameter. A value in the chosen variant overrides the declared value.
@@ -210,32 +229,6 @@ impl<'t> Expansion<'t, '_> {
     }
 }
 
-/// Replaces the `file` of each schedule of rates by the `rates` that were read from it.
-fn include_schedules(root: &mut Tree, document: &Document, problems: &mut Problems) {
-    fn fields<'t>(tree: &'t mut Tree, key: &str) -> Option<&'t mut Vec<Member>> {
-        let TreeValue::Object(members) = &mut tree.node else { return None };
-        let TreeValue::Object(inner) = &mut members.iter_mut().find(|it| it.key == key)?.value.node else {
-            return None;
-        };
-        Some(inner)
-    }
-    for client in fields(root, "clients").into_iter().flatten() {
-        let pointer = place_of("/clients", client).pointer + "/arrivals/schedule/file";
-        let arrivals = fields(&mut client.value, "arrivals").into_iter().flatten().find(|it| it.key == "schedule");
-        let Some(TreeValue::Object(schedule)) = arrivals.map(|it| &mut it.value.node) else { continue };
-        let has_rates = schedule.iter().any(|it| it.key == "rates");
-        let Some(file) = schedule.iter_mut().find(|it| it.key == "file" && !has_rates) else { continue };
-        let TreeValue::Text(name) = &file.value.node else { continue };
-        match document.included().get(name) {
-            Some(Ok(rates)) => (file.key, file.value) = ("rates".to_owned(), Tree::of_value(rates, &file.value.span)),
-            Some(Err(says)) => {
-                problems.add(Problem::new(&Place { pointer, span: file.value.span.clone() }, says.clone()))
-            }
-            None => {}
-        }
-    }
-}
-
 #[doc(hidden)]
 impl Document {
     /// Rejects varying a parameter that the file does not declare, or that is also set by a variant that will run. Pointers
@@ -270,19 +263,17 @@ impl Document {
         }
     }
 
-    /// Returns the file with its included schedules written out, so that it needs no other file. Its parameters stay.
+    /// Returns the file with its tables written out, so that it needs no other file. Its parameters stay.
     pub fn self_contained(&self) -> Value {
         let mut file = self.tree().to_value();
-        let expansion = expand(self, &mut self.problems()).filter(|_| !self.included().is_empty());
-        let Some((expanded, _)) = expansion else { return file };
+        let Some(loader) = self.table_loader() else { return file };
 
-        for client in members(expanded.get("clients")) {
-            let mut pointer = place_of("/clients", client).pointer + "/arrivals/schedule";
-            if expanded.pointer(&pointer).is_none() || file.pointer(&format!("{pointer}/rates")).is_some() {
-                continue;
-            }
+        let (mut expanded, _) = substitute(self, &mut self.problems());
+        let places = tables_in(&expanded);
+        places.iter().for_each(|table| tables::include(&mut expanded, table, loader, &mut self.problems()));
 
-            // If a parameter stands for the whole client or its arrivals, that reference is replaced.
+        for TablePlace { mut pointer, .. } in places {
+            // If a parameter stands for a whole client or its arrivals, that reference is replaced.
             while file.pointer(&pointer).is_none() {
                 pointer.truncate(pointer.rfind('/').unwrap_or_default());
             }

@@ -4,6 +4,7 @@ use partita_kernel::Span;
 
 use crate::format::faults::drain_times;
 use crate::model::deployable::Deployable;
+use crate::model::service::MOST_HANDLERS;
 use crate::model::service::{Machine, ScaleSpec, Target};
 use crate::reader::input::{Fields, Role, Tuning, count, duration, kind, object, positive_duration, ratio, tagged};
 use crate::reader::problem::{Place, Problem, Problems};
@@ -62,13 +63,13 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let min = fields.optional(
         "min",
         "The smallest number of replicas; `replicas` is the largest.",
-        count(1..=1_001).role(Role::Nodes),
+        count(1..=MOST_HANDLERS).role(Role::Nodes),
         1,
     );
     let initial = fields.maybe(
         "initial",
         "The number of replicas at the start, if it is above `min`. They stay for at least `stabilize_down`.",
-        count(1..=1_001).role(Role::Other).tuned(Tuning::Fixed),
+        count(1..=MOST_HANDLERS).role(Role::Other).tuned(Tuning::Fixed),
     );
     let targets = vec![
         kind("busy", "The share of the time in which its cores are busy.", ratio().map(Target::Busy)),

@@ -5,6 +5,7 @@ pub(crate) mod fencing;
 pub(crate) mod flow;
 pub(crate) mod groups;
 pub(crate) mod guard_remarks;
+pub(crate) mod logs;
 pub(crate) mod operations;
 pub(crate) mod processes;
 pub(crate) mod replica_reads;

@@ -1,14 +1,17 @@
 //! The settings of a client, as its file gives them.
 
 use partita_call::{Balance, Guard, Policy};
-use partita_host::EndpointId;
+use partita_host::{EndpointId, RequestSizes, SizeKind};
 use partita_kernel::{Sampler, Span, Time};
-use partita_load::{Answers, Inserts, RateSchedule, Workload};
+use partita_load::{Answers, ArrivalSchedule, Inserts, RequestLog, Workload};
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
 use crate::reader::input::Spanned;
+
+/// The name of each size in a file.
+pub(crate) const SIZES: [(&str, SizeKind); 2] = [("size", SizeKind::Request), ("reply_size", SizeKind::Reply)];
 
 /// A client as written, before the names in it are resolved.
 #[derive(Clone, Debug)]
@@ -18,8 +21,11 @@ pub(crate) struct WrittenClient {
     pub(crate) prefer: Option<Spanned<String>>,
     pub(crate) workload: Workload,
     pub(crate) batch: Option<BatchJob>,
-    /// The schedule of the arrival rate. With a schedule, the workload's own rate is 1/s.
-    pub(crate) schedule: Option<Arc<RateSchedule>>,
+    /// The schedule of rates or the log. With either, the workload's own rate is 1/s.
+    pub(crate) schedule: Option<Arc<ArrivalSchedule>>,
+    pub(crate) log_clock: Option<LogClock>,
+    /// The sizes of the operations for which neither a log nor a script has any.
+    pub(crate) sizes: RequestSizes,
     pub(crate) patience: Option<Sampler>,
     /// For each operation of the client's script, the first target, if the operation names one.
     pub(crate) asks: Vec<Option<Spanned<String>>>,
@@ -37,6 +43,17 @@ pub(crate) struct WrittenClient {
 }
 
 impl WrittenClient {
+    pub(crate) fn log(&self) -> Option<&RequestLog> {
+        self.schedule.as_ref()?.log()
+    }
+
+    /// Returns all sizes that its operations may have, with repetitions.
+    pub(crate) fn all_sizes(&self) -> impl Iterator<Item = RequestSizes> {
+        let script = if let Workload::Scripted(script) = &self.workload { &script[..] } else { &[] };
+        let logged = self.log().into_iter().flat_map(|log| &log.sizes).copied();
+        std::iter::once(self.sizes).chain(logged).chain(script.iter().filter_map(|operation| operation.sizes))
+    }
+
     /// Whether it has guards or a balancer of its own, and so is neither a driver nor a plain client with one attempt.
     pub(crate) fn has_guards_or_balancer(&self) -> bool {
         self.has_balancer() || self.guarded.as_ref().is_some_and(|(guards, _)| !guards.is_empty())
@@ -55,6 +72,25 @@ impl WrittenClient {
 
 /// The guards of a client's calls, and the choice of replicas.
 pub(crate) type Guarded = (Arc<[Guard]>, Balance);
+
+/// The relation between the times of a log and those of a run.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LogClock {
+    /// The time of the log at which the run begins.
+    pub(crate) start: Span,
+    pub(crate) speed: f64,
+}
+
+impl LogClock {
+    pub(crate) fn in_run(self, in_log: Span) -> Time {
+        Time::from_nanos(((in_log - self.start).as_nanos() as f64 / self.speed + 0.5) as u64)
+    }
+
+    /// Returns the time of the log that passes in a time of the run.
+    pub(crate) fn passing_in(self, in_run: Span) -> Span {
+        Span::from_nanos((in_run.as_nanos() as f64 * self.speed) as u64)
+    }
+}
 
 /// A closed loop without think time that ends after its last item.
 #[derive(Clone, Copy, Debug)]

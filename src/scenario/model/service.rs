@@ -9,6 +9,9 @@ use partita_kernel::Span;
 use crate::model::deployable::Deployable;
 use crate::reader::input::Spanned;
 
+/// The largest number of replicas of a `handler`.
+pub(crate) const MOST_HANDLERS: u32 = 10_000;
+
 /// A service as written: its kind with its settings, its machines, and the rules by which it is operated.
 pub(crate) type WrittenService = (Arc<dyn Deployable>, Machine, OperatingRules);
 

@@ -1,6 +1,6 @@
 //! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
-use partita_check::{Figure, FigureSpec, Phase, Quantity, load_figures, performance_figures};
+use partita_check::{Figure, FigureSpec, Phase, Quantity, load_figures, mean_latency_of, performance_figures};
 use partita_host::GROUP_LAG;
 
 use crate::model::indices::ServiceIndex;
@@ -74,6 +74,10 @@ impl FinishedRun<'_> {
         {
             figures
                 .extend(service.figures(|_, _| Quantity::Nothing).into_iter().filter(|it| it.name == "lost_writes"));
+        }
+
+        for (index, client) in (0..).zip(&scenario.clients) {
+            figures.push(mean_latency_of(&client.name, recording.counted_of(index), windows));
         }
         figures
     }

@@ -7,7 +7,7 @@ use std::ops::Range;
 use partita_check::{BILLION, CountedBy, Figure, FigureExtent, FigureSpec, Quantity, Strain, Subject};
 use partita_host::{
     CACHE_HITS, CACHE_MISSES, CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, Request,
-    WAITED, shard_name,
+    WAITED, WAITING_SHARE, shard_name,
 };
 use partita_kernel::{Arrange, Span, Time};
 use partita_load::Counted;
@@ -263,9 +263,14 @@ fn node_counts(
     let is_share_of_time = FigureSpec::is_share_of_time;
     let waits = sums.iter().filter(|(name, _)| is_share_of_time(name)).map(|(_, &time)| time);
     let whole = waits.reduce(u64::saturating_add).map_or(0, |waits| total_time(load, (named, nodes), waits));
-    let counts = sums.into_iter().map(|(name, sum)| match is_share_of_time(name) {
-        true => (name, ratio(sum, whole)),
-        false => (name, Quantity::Count(sum)),
+    let counts = sums.into_iter().map(|(name, sum)| match name {
+        // A request that has arrived in the warm-up may begin to wait after it.
+        WAITING_SHARE => {
+            let requests = load.received(nodes).calls;
+            (name, ratio(sum.min(requests), requests))
+        }
+        _ if is_share_of_time(name) => (name, ratio(sum, whole)),
+        _ => (name, Quantity::Count(sum)),
     });
     counts.chain(longest.into_iter().map(|(name, span)| (name, Quantity::Time(span)))).collect()
 }

@@ -22,6 +22,8 @@ pub struct Needs<'a> {
     pub final_state: bool,
     /// Whether the requests are recorded. Without them, the trace of a run with explanations is always an excerpt.
     pub requests: bool,
+    /// Whether the run has the waiting time of each operation, which also takes `requests`.
+    pub waiting_times: bool,
     /// Whether a page will show the trace, with charts of the whole run.
     pub page: bool,
     /// Whether as much of the trace is wanted as fits.
@@ -59,6 +61,7 @@ impl Needs<'_> {
         explanations: false,
         final_state: false,
         requests: false,
+        waiting_times: false,
         page: false,
         export: false,
         from: None,

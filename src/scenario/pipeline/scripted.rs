@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use partita_host::{EndpointId, Request};
+use partita_host::{EndpointId, Request, SizeKind};
 use partita_kernel::Gather;
 use partita_load::ScriptedOperation;
 use serde_json::{Value, json};
 
 use crate::explain::outcome::Run;
 use crate::format::clients::BATCH;
+use crate::format::clients::sizes::written_size;
+use crate::model::client::SIZES;
 
 /// Returns the resolved scenario of a run with scripted clients. Each script lists the client's operations and the replica that
 /// each operation contacted first. A batch job is left unchanged, because the start of each item depends on earlier answers.
@@ -45,13 +47,20 @@ fn endpoint_names(client: &Value) -> BTreeMap<EndpointId, &str> {
 }
 
 fn script_entry(operation: &ScriptedOperation, run: &Run) -> Value {
-    let ScriptedOperation { number, session, at, request, answers, asks } = operation;
+    let ScriptedOperation { number, session, at, request, answers, asks, sizes } = operation;
     let mut entry = json!({ "number": number, "session": session, "at": at.to_string() });
     if let Some(answers) = answers {
         entry["answers"] = json!(answers);
     }
     if let Some(asks) = asks {
         entry["asks"] = json!(run.name(*asks));
+    }
+    if let Some(sizes) = sizes {
+        // An operation without either field would get the sizes of its client.
+        for (name, kind) in SIZES.into_iter().filter(|&(_, kind)| kind == SizeKind::Request || sizes.get(kind) != 1.0)
+        {
+            entry[name] = written_size(sizes.get(kind));
+        }
     }
     let kind = if let Request::Custom { .. } = request { "custom" } else { request.kind() };
     entry[kind] = settings(request);

@@ -1,7 +1,6 @@
 //! A scenario file in memory: its text and its tree, and changes to it.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -13,6 +12,7 @@ use crate::reader::origins::{Excerpt, Origins};
 use crate::reader::parse::{SyntaxError, parse};
 use crate::reader::problem::{Place, Problem, Problems, closest, quoted};
 use crate::reader::source::Source;
+use crate::reader::table_loader::{AttachedLoader, TableLoader};
 use crate::reader::tree::{Tree, TreeValue, list_index, pointer_tokens};
 use crate::reader::yaml;
 
@@ -23,7 +23,7 @@ pub struct Document {
     tree: Tree,
     /// Whether the document was edited after it was parsed.
     is_changed: bool,
-    included: Arc<IncludedFiles>,
+    tables: AttachedLoader,
     origins: Arc<Origins>,
     /// The files from which it was assembled, each on top of the one before.
     layers: Arc<[Layer]>,
@@ -47,9 +47,6 @@ pub(crate) struct Layer {
     /// The base, with its own bases written out.
     pub(crate) base: Tree,
 }
-
-/// The content of the files that a document names, or why they cannot be read.
-type IncludedFiles = BTreeMap<String, Result<Value, String>>;
 
 impl Document {
     /// Parses the bytes of a file as they are, without a migration. The error is the first invalid byte, the first syntax error, or
@@ -83,7 +80,7 @@ impl Document {
             source,
             tree,
             is_changed: false,
-            included: Arc::default(),
+            tables: AttachedLoader::default(),
             origins: Arc::default(),
             layers: Arc::default(),
             stored: None,
@@ -162,7 +159,7 @@ impl Document {
         let too_deep = |problems: Problems| problems.iter().map(|p| p.says.clone()).collect::<Vec<_>>().join("; ");
         let changed = Self::parse_plain(self.source.name.clone(), text.as_bytes()).map_err(too_deep)?;
         Ok(Self {
-            included: Arc::clone(&self.included),
+            tables: self.tables.clone(),
             layers: Arc::clone(&self.layers),
             has_inferred_defaults: self.has_inferred_defaults,
             ..changed.with_origins(origins)
@@ -223,8 +220,8 @@ impl Document {
         Ok(document)
     }
 
-    pub(crate) fn included(&self) -> &IncludedFiles {
-        &self.included
+    pub(crate) fn table_loader(&self) -> Option<&dyn TableLoader> {
+        self.tables.0.as_deref()
     }
 
     /// Returns this document with another tree, whose positions are in the same text.
@@ -317,10 +314,10 @@ impl Document {
         self.stored_form().map_or_else(|| self.tree.to_value(), |stored| stored.file.clone())
     }
 
-    /// Adds the content of a file that the document refers to, or the error from reading it. This layer reads no
-    /// files itself.
-    pub fn include(&mut self, name: String, content: Result<Value, String>) {
-        Arc::make_mut(&mut self.included).insert(name, content);
+    /// Returns this document with the loader of the tables that it names. Its edited forms keep that loader.
+    #[must_use]
+    pub fn with_tables(self, loader: Arc<dyn TableLoader>) -> Self {
+        Self { tables: AttachedLoader(Some(loader)), ..self }
     }
 }
 

@@ -8,6 +8,7 @@ pub(crate) mod parse;
 pub(crate) mod problem;
 pub(crate) mod range;
 pub(crate) mod source;
+pub(crate) mod table_loader;
 pub(crate) mod tree;
 pub(crate) mod units;
 pub(crate) mod yaml;

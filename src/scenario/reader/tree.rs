@@ -55,6 +55,14 @@ impl Tree {
         pointer_tokens(pointer)?.iter().try_fold(self, |tree, token| tree.child(token))
     }
 
+    pub(crate) fn pointer_mut(&mut self, pointer: &str) -> Option<&mut Self> {
+        pointer_tokens(pointer)?.iter().try_fold(self, |tree, token| match &mut tree.node {
+            TreeValue::List(items) => items.get_mut(list_index(token)?),
+            TreeValue::Object(members) => Some(&mut members.iter_mut().find(|member| member.key == *token)?.value),
+            _ => None,
+        })
+    }
+
     /// Returns the child that one pointer token names.
     pub(crate) fn child(&self, token: &str) -> Option<&Self> {
         match &self.node {

@@ -11,7 +11,7 @@ use partita_kernel::Span;
 
 use number::{Decimal, Misfit, gcd, signed, split_number, split_sign, unknown_unit};
 pub(crate) use time::{amount_in, signed_duration};
-pub use time::{duration, in_one_unit};
+pub use time::{duration, in_one_unit, measured_nanos, time_unit};
 
 /// An average rate of `events` per `per`, in lowest terms: `"0.5/s"` is 1 per 2 s. It lies between one event per nanosecond and one
 /// per maximum [`Span`].

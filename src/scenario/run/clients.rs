@@ -36,6 +36,7 @@ pub(crate) fn initial_load(scenario: &Scenario, seed: u64) -> Result<Load, RunEr
     let names_sessions = scenario.has_reads_of_own_writes();
     for client in &scenario.clients {
         load.set_reads(client.node, client.written.reads, names_sessions);
+        load.set_sizes(client.node, client.written.sizes);
         if let Some((guards, balance)) = &client.written.guarded {
             load.guard(client.node, Arc::clone(guards), balance.clone());
         }

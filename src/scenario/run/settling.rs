@@ -326,7 +326,15 @@ pub(super) fn reader(
             // Session s first asks replica s modulo the number of replicas.
             let session = u32::try_from(round * READS_AT_ONCE + turn % READS_AT_ONCE).ok()? * replicas + replica;
             let (number, request) = (operations.len() as u64, Request::Read { key });
-            operations.push(ScriptedOperation { number, session: Some(session), at, request, answers, asks: None });
+            operations.push(ScriptedOperation {
+                number,
+                session: Some(session),
+                at,
+                request,
+                answers,
+                asks: None,
+                sizes: None,
+            });
         }
     }
     let (node, settings) = client_settings(scenario, client);

@@ -9,6 +9,7 @@ mod callers;
 pub mod design;
 pub(crate) mod guarantees;
 pub(crate) mod index;
+mod measured;
 mod numbers;
 mod retime;
 
@@ -18,4 +19,5 @@ pub use crate::reader::input::tuning::Tuning;
 pub use callers::Guarantor;
 pub use guarantees::DesignGuarantees;
 pub use index::{IndexedSetting, SettingOwner};
+pub use measured::summaries_of_data;
 pub use numbers::WholeNumber;

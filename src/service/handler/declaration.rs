@@ -1,13 +1,13 @@
 //! The [`Declaration`] of a handler, derived from its steps.
 
 use partita_call::{Balance, refusal_counts};
-use partita_host::EXPIRED_AT_WORK;
+use partita_host::{EXPIRED_AT_WORK, SizeKind, WAITING_SHARE};
 use partita_store::{Declaration, ServiceFunction, ServiceProperties, SideCalls};
 
 use super::dependencies::call_plan;
 use super::locked::LOCK_WAITS_EXPIRED;
 use super::node::EXPIRED_IN_LINE;
-use super::own_time::own_time;
+use super::own_time::{own_time, time_per_unit};
 use super::renewal::LOCKS_LOST;
 use super::saga::{COMPENSATIONS, FAILED_COMPENSATIONS};
 use super::side_call::OPTIONAL_FAILURES;
@@ -16,13 +16,14 @@ use super::{CallStep, Deadlines, GeneratedKind, Handler, HandlerStep, HealthSpec
 use crate::circuits;
 
 /// What every handler may count.
-const COUNTS: [&str; 6] = [
+const COUNTS: [&str; 7] = [
     "refused_at_entry",
     "refused_after_too_many_hops",
     "answered_too_late",
     "not_understood",
     EXPIRED_IN_LINE,
     EXPIRED_AT_WORK,
+    WAITING_SHARE,
 ];
 
 pub(super) fn declaration(handler: &Handler) -> Declaration {
@@ -33,6 +34,7 @@ pub(super) fn declaration(handler: &Handler) -> Declaration {
         ignores_deadlines: handler.deadlines == Deadlines::Ignore,
         call_plan: Some(call_plan(&handler.steps)),
         own_time: own_time(handler),
+        time_per_unit: SizeKind::ALL.map(|kind| time_per_unit(&steps, kind)),
         slow_after: circuits::slow_after(&handler.guards),
         health: handler.health.as_ref().map(HealthSpec::declared),
         never_computes: !steps.iter().any(|step| matches!(step, HandlerStep::Work(_))),

@@ -5,7 +5,7 @@
 //! between requests.
 
 use partita_call::{Came, FailureKind, Feedback, Reason};
-use partita_host::{Activity, NotDone, REQUESTS, Reply, WAITING};
+use partita_host::{Activity, NotDone, REQUESTS, Reply, WAITING, WAITING_SHARE};
 use partita_kernel::Time;
 
 use super::draws::guard_draws;
@@ -42,9 +42,23 @@ impl HandlerNode {
                     if end < Time::MAX {
                         cx.set_timer(HandlerTimer::Job(number), end.since(now));
                     }
+                    self.count_wait(number, cx);
                     return self.ask_again(place, now, cx);
                 }
             }
+        }
+    }
+
+    /// Counts a caller's request the first time that it has to wait, at the entry or for a core.
+    pub(super) fn count_wait(&mut self, number: u64, cx: &mut Cx<'_>) {
+        let Some(job) = self.jobs.get_mut(number) else { return };
+        let has_waited = std::mem::replace(&mut job.has_waited, true);
+        if !has_waited
+            && matches!(job.origin, Origin::Caller(_))
+            && !job.is_for_probe()
+            && !self.probes.contains(&number)
+        {
+            cx.count_many(WAITING_SHARE, 1);
         }
     }
 

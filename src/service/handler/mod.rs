@@ -49,7 +49,7 @@ pub use locked::LockSpec;
 pub use node::{HandlerNode, HandlerTimer};
 use program::HandlerProgram;
 pub use side_call::{GeneratedKind, KeyChoice, SideCall};
-pub use spec::{CallStep, EndpointName, Handler, HandlerStep, UndoSpec};
+pub use spec::{CallStep, EndpointName, Handler, HandlerStep, StepTime, UndoSpec};
 pub use worker::LONG_POLL;
 
 type Cx<'a> = partita_host::Context<'a, HandlerNode>;

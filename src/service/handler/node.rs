@@ -138,6 +138,8 @@ pub(super) struct ActiveRequest {
     pub(super) permits: Vec<Permit>,
     /// Whether it may have had an effect.
     pub(super) has_effect: bool,
+    /// Whether it has waited at the entry or for a core.
+    pub(super) has_waited: bool,
     pub(super) saga: Saga,
     /// Its strands, some of which may have ended.
     pub(super) strands: StrandNumbers,
@@ -389,6 +391,7 @@ impl Node for HandlerNode {
             wait_ends: Time::MAX,
             permits: Vec::new(),
             has_effect: false,
+            has_waited: false,
             saga: Saga::default(),
             strands: StrandNumbers::default(),
         });

@@ -1,6 +1,7 @@
 //! The time that a request may spend in a handler by its settings, apart from its calls.
 
 use partita_call::Guard;
+use partita_host::SizeKind;
 use partita_kernel::{Sampler, Span, SplitMix64};
 
 use super::{Handler, HandlerStep};
@@ -13,6 +14,15 @@ const HOLDERS_AHEAD: u64 = 10;
 
 pub(super) fn own_time(handler: &Handler) -> Span {
     handler.guards.iter().map(longest_wait).fold(time_of_steps(&handler.steps), |sum, wait| sum + wait)
+}
+
+/// Returns the time of all steps for each unit of a size.
+pub(super) fn time_per_unit(steps: &[&HandlerStep], kind: SizeKind) -> Span {
+    let time_of = |step: &&HandlerStep| match step {
+        HandlerStep::Work(time) | HandlerStep::Wait(time, _) if time.per == Some(kind) => Some(tail(&time.time)),
+        _ => None,
+    };
+    steps.iter().filter_map(time_of).fold(Span::ZERO, |sum, time| sum + time)
 }
 
 fn longest_wait(guard: &Guard) -> Span {
@@ -29,7 +39,8 @@ fn time_of_steps(steps: &[HandlerStep]) -> Span {
 
 fn time_of_step(step: &HandlerStep) -> Span {
     match step {
-        HandlerStep::Work(time) | HandlerStep::Wait(time, _) => tail(time),
+        HandlerStep::Work(time) | HandlerStep::Wait(time, _) if time.per.is_some() => Span::ZERO,
+        HandlerStep::Work(time) | HandlerStep::Wait(time, _) => tail(&time.time),
         HandlerStep::All { branches, .. } => longest_branch(branches),
         HandlerStep::If { then, otherwise, .. } | HandlerStep::Chance { then, otherwise, .. } => {
             longest_branch([then, otherwise])

@@ -7,13 +7,13 @@ use partita_kernel::{Sampler, Span};
 
 use super::super::circuits::has_breaker;
 use super::sites::SitePlan;
-use super::{CallStep, EndpointName, HandlerStep, HealthSpec};
+use super::{CallStep, EndpointName, HandlerStep, HealthSpec, StepTime};
 
 /// An instruction. Unless it says otherwise, the next one follows.
 #[derive(Clone, Debug)]
 pub(super) enum Instruction {
-    Work(Sampler),
-    Wait(Sampler, Span),
+    Work(StepTime),
+    Wait(StepTime, Span),
     /// Asks the cache of the call of this number. If that has the answer, the next two instructions are left out.
     Look(usize),
     /// Makes the call of this number.
@@ -82,7 +82,7 @@ impl HandlerProgram {
             self.probe_starts[probe] = self.instructions.len();
             // Even a probe without work of its own needs its turn at a core.
             if !matches!(steps.first(), Some(HandlerStep::Work(_))) {
-                self.instructions.push(Instruction::Work(Sampler::constant(Span::ZERO)));
+                self.instructions.push(Instruction::Work(Sampler::constant(Span::ZERO).into()));
             }
             self.add(steps);
             self.instructions.push(Instruction::Answer);

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use partita_call::{Balance, Guard};
-use partita_host::{EndpointId, SwitchId};
-use partita_kernel::{Sampler, Span};
+use partita_host::{EndpointId, RequestSizes, SizeKind, SwitchId};
+use partita_kernel::{Draw, Sampler, Span};
 use partita_store::Provenance;
 
 use super::{Aside, ConsumerSpec, Deadlines, HealthSpec, HeartbeatSpec, SideCall, Work};
@@ -23,13 +23,35 @@ pub struct Handler {
     pub health: Option<HealthSpec>,
 }
 
+/// The time that a step takes.
+#[derive(Clone, Debug)]
+pub struct StepTime {
+    pub time: Sampler,
+    /// The size of the request by which that time is multiplied.
+    pub per: Option<SizeKind>,
+}
+
+impl From<Sampler> for StepTime {
+    fn from(time: Sampler) -> Self {
+        Self { time, per: None }
+    }
+}
+
+impl StepTime {
+    #[inline]
+    pub(super) fn sample(&self, sizes: RequestSizes, draws: &mut impl Draw) -> Span {
+        let time = self.time.sample(draws);
+        self.per.map_or(time, |kind| sizes.time_for(kind, time))
+    }
+}
+
 /// One step of a handler. The steps of a request run in order.
 #[derive(Clone, Debug)]
 pub enum HandlerStep {
     /// Computes on a core of the machine.
-    Work(Sampler),
+    Work(StepTime),
     /// Waits without using a core: a base time, plus a time for each request that the replica is serving.
-    Wait(Sampler, Span),
+    Wait(StepTime, Span),
     /// Calls another service. The answer of a plain call becomes the handler's, unless a later call replaces it.
     Call(Box<CallStep>),
     /// Requests of a later version than this fail here: old code does not know their form.

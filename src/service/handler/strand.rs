@@ -155,17 +155,23 @@ impl HandlerNode {
             strand.next += 1;
             match &self.program.instructions[place] {
                 Instruction::Work(span) => {
-                    let span = span.sample(&mut cx.chance(WORK, job.terms.idempotency, place as u64));
+                    let span =
+                        span.sample(job.headers.sizes(), &mut cx.chance(WORK, job.terms.idempotency, place as u64));
                     let computation = match self.deadlines {
                         Deadlines::Propagate => cx.compute_until(span, job.expires),
                         Deadlines::Ignore => cx.compute(span),
                     };
                     strand.awaits = Some(Awaited::Computation(computation));
                     self.computing.insert(computation, number);
+                    if cx.internals().lacks_core() {
+                        let job = strand.job;
+                        self.count_wait(job, cx);
+                    }
                     return;
                 }
                 Instruction::Wait(span, each) => {
-                    let alone = span.sample(&mut cx.chance(WAIT, job.terms.idempotency, place as u64));
+                    let alone =
+                        span.sample(job.headers.sizes(), &mut cx.chance(WAIT, job.terms.idempotency, place as u64));
                     let span = alone + each.times((self.jobs.len() - self.probes.len()) as u64);
                     cx.record(job.span, Activity::Sleep(span));
                     cx.set_timer(HandlerTimer::Strand(number), span);

@@ -165,6 +165,7 @@ impl ActiveRequest {
             wait_ends: Time::MAX,
             permits: Vec::new(),
             has_effect: false,
+            has_waited: false,
             saga: super::saga::Saga::default(),
             strands: StrandNumbers::default(),
         }

@@ -83,11 +83,10 @@ pub(super) fn plan(draft: &mut Draft<'_>, seed: u64) -> TourPlan {
     let mut clients = base.resolved["clients"].clone();
     let mut rate = 0.0;
     for client in base.clients.iter().filter(|client| callers::is_driven(base, client)) {
-        let arrivals = &mut clients[&client.name]["arrivals"];
-        rate += load::lowest_rate(arrivals);
+        rate += load::own_rate(base, client);
 
         // The tour starts their operations, so the estimate of memory must not count those of the file.
-        *arrivals = json!({ "poisson": "1/s" });
+        clients[&client.name]["arrivals"] = json!({ "poisson": "1/s" });
     }
     draft.set_load(clients, base.duration);
 

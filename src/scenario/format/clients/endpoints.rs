@@ -1,11 +1,15 @@
 //! The endpoints that a client asks for.
 
+use std::collections::BTreeSet;
+
 use partita_host::EndpointId;
+use partita_kernel::Gather;
 use partita_load::{Generated, Workload};
 
 use super::weights::{Operations, Weights, weights};
 use crate::model::client::ClientEndpoints;
 use crate::reader::input::{Fields, Shape, Spanned, map, object};
+use crate::reader::problem::listed;
 
 /// The largest number of endpoints of a client, or of a `by_endpoint` step.
 pub(crate) const MOST_ENDPOINTS: usize = 1_000;
@@ -60,6 +64,30 @@ impl ClientEndpoints {
                 fields.refuse("endpoints", "\"endpoints\" stand in place of \"operations\": leave out one of them");
             }
         }
+        None
+    }
+
+    /// Refuses a log with an endpoint for which the client has no operation.
+    pub(super) fn check_logged(
+        &self,
+        fields: &mut Fields<'_>,
+        logged: &BTreeSet<String>,
+        weights: &Weights,
+    ) -> Option<()> {
+        const SHOWN: usize = 20;
+
+        let with_weight = self.of_weights.iter().zip(weights).filter(|(_, (_, weight))| *weight > 0);
+        let known: BTreeSet<_> = with_weight.map(|(&endpoint, _)| endpoint).gather();
+        let missing: Vec<_> = logged.iter().filter(|name| !known.contains(&EndpointId::new(name))).collect();
+        let Some(first) = missing.first() else { return Some(()) };
+
+        let names = listed(missing.iter().take(SHOWN).map(|name| name.as_str()));
+        let more = if missing.len() > SHOWN { format!(" and {} more", missing.len() - SHOWN) } else { String::new() };
+        let example = format!("\"endpoints\": {{ \"{first}\": {{ \"read\": 1 }} }}");
+        fields.refuse(
+            "endpoints",
+            format!("the log has endpoints without an operation: {names}{more}. Add them, as in {example}"),
+        );
         None
     }
 

@@ -3,7 +3,9 @@
 use partita_kernel::Time;
 use partita_load::{RateSchedule, Spacing};
 
+use crate::format::tables::declare_source;
 use crate::reader::input::{Fields, Role, duration, non_empty_list, object, one_of, text};
+use crate::reader::table_loader::TableKind;
 use crate::reader::units::rate_or_zero;
 
 pub(super) fn schedule(fields: &mut Fields<'_>) -> Option<(RateSchedule, Spacing)> {
@@ -12,11 +14,8 @@ pub(super) fn schedule(fields: &mut Fields<'_>) -> Option<(RateSchedule, Spacing
         "The rates from ascending instants on. Nothing arrives before the first, and the last lasts.",
         non_empty_list(object(point)),
     );
-    let file = fields.maybe(
-        "file",
-        "Instead of `rates`: a CSV file with a column of times and one of rates, relative to the scenario.",
-        text(),
-    );
+    let doc = "Instead of `rates`: a table with a column of times and one of rates, relative to the scenario.";
+    let source = declare_source(fields, TableKind::Schedule, doc);
     let is_linear = fields.optional(
         "between",
         "The rate between two instants: that of the first, or a straight line.",
@@ -29,14 +28,12 @@ pub(super) fn schedule(fields: &mut Fields<'_>) -> Option<(RateSchedule, Spacing
         one_of([("poisson", Spacing::Poisson), ("constant", Spacing::Constant)]),
         "poisson",
     );
-    let (field, says) = match (rates?, file?) {
-        (Some(rates), None) => match rates.windows(2).find(|pair| pair[0].0 >= pair[1].0) {
+    let (field, says) = match source.and(rates)? {
+        Some(rates) => match rates.windows(2).find(|pair| pair[0].0 >= pair[1].0) {
             None => return Some((RateSchedule::new(&rates, is_linear?), spacing?)),
             Some(pair) => ("rates", format!("the instants must ascend, but {} follows {}", pair[1].0, pair[0].0)),
         },
-        // If the file had been loaded, `file` would already have been replaced by `rates`.
-        (None, Some(_)) => ("file", "only the command line reads files: write the values as \"rates\"".to_owned()),
-        _ => ("", "a schedule has either \"rates\" or a \"file\"".to_owned()),
+        None => ("", "a schedule has either \"rates\" or a \"file\"".to_owned()),
     };
     fields.refuse(field, says);
     None

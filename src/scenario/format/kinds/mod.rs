@@ -24,6 +24,7 @@ use partita_store::{PrimaryReplica, Protocol, Queue, Single};
 
 use crate::model::policies::Policies;
 use crate::model::registry::Registry;
+use crate::model::service::MOST_HANDLERS;
 
 impl Registry {
     /// Returns the built-in kinds whose settings can name a balancer or a guard.
@@ -33,7 +34,7 @@ impl Registry {
             .with(
                 "handler",
                 "A service in front of others: it works, waits, and passes requests on.",
-                1..=1_001,
+                1..=MOST_HANDLERS,
                 move |fields| handler::handler(fields, &of_handler),
             )
             .with_either(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_call::Guard;
 use partita_host::SwitchId;
 use partita_kernel::Span;
-use partita_service::{Aside, CallStep, EndpointName, HandlerStep};
+use partita_service::{Aside, CallStep, EndpointName, HandlerStep, StepTime};
 
 use super::locked::{critical_section, locked};
 use super::side_call::side_call;
@@ -15,10 +15,11 @@ use crate::format::clients::MOST_ENDPOINTS;
 use crate::format::distribution::distribution;
 use crate::format::guards::{cache_guards, guards, time_for_guards};
 use crate::format::read_preference::read_preference;
+use crate::model::client::SIZES;
 use crate::model::policies::Policies;
 use crate::reader::input::{
     Fields, Kind, Part, Role, Shape, Spanned, Tuning, bare, boolean, count, either, kind, list, map, name,
-    non_empty_list, positive_duration, ratio, service_name, untagged,
+    non_empty_list, one_of, positive_duration, ratio, service_name, untagged,
 };
 
 /// The default timeout for a look-aside cache, which is the same as mcrouter's.
@@ -87,6 +88,11 @@ fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<HandlerStep> {
         "An additional `wait` for each request that the replica serves at that time, such as for a shared lock.",
         positive_duration().role(Role::Load),
     );
+    let per = fields.maybe(
+        "per",
+        "The size by which the time of a `work` or a `wait` is multiplied. A request has the sizes that its client gave it.",
+        one_of(SIZES),
+    );
     let is_required = fields.maybe(
         "required",
         "Whether an `all` fails as soon as any of its lists fails. By default only the first list is needed, and if another fails, \
@@ -140,6 +146,15 @@ fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<HandlerStep> {
         fields.refuse("undo", "the write of a whole set cannot be undone: leave out \"inserts\"");
         return None;
     }
+    let step = match (step, per?) {
+        (HandlerStep::Work(time), per) => HandlerStep::Work(StepTime { per, ..time }),
+        (HandlerStep::Wait(time, each), per) => HandlerStep::Wait(StepTime { per, ..time }, each),
+        (step, None) => step,
+        (_, Some(_)) => {
+            fields.refuse("per", "this applies only to a \"work\" or a \"wait\"");
+            return None;
+        }
+    };
     let step = match (step, each?) {
         (HandlerStep::Wait(span, _), Some(each)) => HandlerStep::Wait(span, each),
         (step, None) => step,
@@ -212,12 +227,12 @@ fn kinds(policies: &Policies) -> Vec<Kind<HandlerStep>> {
         kind(
             "work",
             "A core of the machine is busy for this long.",
-            distribution().role(Role::Load).map(HandlerStep::Work),
+            distribution().role(Role::Load).map(|time| HandlerStep::Work(time.into())),
         ),
         kind(
             "wait",
             "Time passes without using a core.",
-            distribution().role(Role::Load).map(|span| HandlerStep::Wait(span, Span::ZERO)),
+            distribution().role(Role::Load).map(|time| HandlerStep::Wait(time.into(), Span::ZERO)),
         ),
         kind(
             "call",

@@ -67,6 +67,36 @@ pub fn duration(text: &str) -> Result<Span, String> {
     sum_of_parts(text).map(|(nanos, _)| Span::from_nanos(nanos))
 }
 
+/// Parses the unit of a series of times: the name of a unit, such as `ms`, or a tick, such as `100ns`.
+///
+/// # Errors
+/// If the text is neither.
+pub fn time_unit(text: &str) -> Result<Span, String> {
+    let unit =
+        if text.starts_with(|c: char| c.is_ascii_digit()) { duration(text)? } else { duration(&format!("1{text}"))? };
+    if unit.is_zero() { Err("a unit must be longer than zero".to_owned()) } else { Ok(unit) }
+}
+
+/// Converts a measured number of units to nanoseconds, rounded half up; `None` if the text is no number, or a negative one.
+///
+/// Plain decimals are exact, because a Unix time in nanoseconds has more digits than a double.
+pub fn measured_nanos(number: &str, unit: Span) -> Option<u128> {
+    const MOST_DECIMALS: usize = 18;
+
+    let unit = u128::from(unit.as_nanos());
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    if let Ok(whole) = whole.parse::<u64>()
+        && fraction.bytes().all(|byte| byte.is_ascii_digit())
+    {
+        let digits = &fraction[..fraction.len().min(MOST_DECIMALS)];
+        let (parts, of) = (digits.parse::<u64>().unwrap_or(0), 10_u128.pow(digits.len() as u32));
+        return Some(u128::from(whole) * unit + (u128::from(parts) * unit + of / 2) / of);
+    }
+
+    let number = number.parse::<f64>().ok().filter(|number| number.is_finite() && *number >= 0.0)?;
+    Some((number * unit as f64 + 0.5) as u128)
+}
+
 /// Returns a duration in nanoseconds, and the unit of its last part.
 fn sum_of_parts(mut text: &str) -> Result<(u64, TimeUnit), String> {
     let (mut sum, mut before) = (0_u64, None::<TimeUnit>);

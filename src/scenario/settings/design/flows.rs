@@ -13,6 +13,9 @@ use crate::model::scenario::{ClientSpec, Scenario};
 /// The peak of a schedule is looked for until `duration`, but at least for this long.
 const PEAK_HORIZON: Span = Span::from_secs(600);
 
+/// The peak of a log is its busiest part of this length.
+const PEAK_OF_LOG: Span = Span::from_secs(10);
+
 #[derive(Clone, Debug)]
 pub struct ClientFacts {
     pub name: String,
@@ -25,6 +28,8 @@ pub struct ClientFacts {
     pub peak: Span,
     /// The last instant that it names, which the `duration` of a run has to exceed.
     pub last_instant: Span,
+    /// The `skip` and `for` that choose the peak of its log, if that is longer than its peak.
+    pub peak_of_log: Option<(Span, Span)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -72,7 +77,7 @@ impl FlowSelector {
 pub(super) fn client_facts(scenario: &Scenario, client: &ClientSpec) -> ClientFacts {
     let written = &client.written;
     let horizon = Time::ZERO + scenario.duration.max(PEAK_HORIZON);
-    let peak = written.schedule.as_ref().map(|schedule| schedule.peak_before(horizon));
+    let peak = written.schedule.as_ref().and_then(|schedule| Some(schedule.rates()?.peak_before(horizon)));
     let job_start = written.batch.map(|job| job.start);
 
     let mut instants = Vec::new();
@@ -98,7 +103,19 @@ pub(super) fn client_facts(scenario: &Scenario, client: &ClientSpec) -> ClientFa
         sends_reads: client.examples().iter().any(|it| FlowSelector::Reads.selects(&it.request, None)),
         peak: peak.or(under_way).unwrap_or(Time::ZERO).since(Time::ZERO),
         last_instant: last_instant.unwrap_or(Time::ZERO).since(Time::ZERO),
+        peak_of_log: peak_of_log(client),
     }
+}
+
+fn peak_of_log(client: &ClientSpec) -> Option<(Span, Span)> {
+    let (log, clock) = (client.written.log()?, client.written.log_clock?);
+    if log.length <= PEAK_OF_LOG {
+        return None;
+    }
+
+    // The times of the run are rounded, so the part begins a nanosecond early.
+    let start = log.busiest(PEAK_OF_LOG).as_nanos().saturating_sub(1).min((log.length - PEAK_OF_LOG).as_nanos());
+    Some((clock.start + clock.passing_in(Span::from_nanos(start)), clock.passing_in(PEAK_OF_LOG)))
 }
 
 pub(super) fn of(scenario: &Scenario) -> Vec<Flow> {

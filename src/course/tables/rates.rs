@@ -1,69 +1,54 @@
-//! Reads a schedule of rates from a CSV file, as spreadsheets save it: with commas, semicolons or tabs, decimal commas, and a header or none.
+//! A schedule of rates: a column of times, and one of rates.
 
 use serde_json::{Value, json};
 
-use partita_kernel::{NotText, Span, decode};
-use partita_scenario::{duration, per_second};
+use partita_kernel::Span;
+use partita_scenario::per_second;
+
+use super::cells::Notation;
+use super::table::Table;
 
 const MOST_ROWS: usize = 200_000;
 
 /// The shortest step of times with unequal gaps that count as regular.
 const FINEST_GRID: Span = Span::from_millis(100);
 
-/// Returns the `rates` of a schedule. `name` is what messages call the file.
-pub(super) fn read(name: &str, bytes: &[u8]) -> Result<Value, String> {
-    let text = decode(bytes).map_err(|NotText { text, at, says }| {
-        format!("{name}, line {}: {says}; save the sheet as CSV in UTF-8", line_at(&text, at))
-    })?;
-    let is_data = |line: &&str| line.trim_start_matches(['"', ' ']).starts_with(|c: char| c.is_ascii_digit());
-    let sample = text.split(['\n', '\r']).find(is_data).unwrap_or_default();
-    let delimiter = b"\t;".iter().copied().find(|&it| sample.contains(char::from(it))).unwrap_or(b',');
-    let mut builder = csv::ReaderBuilder::new();
-    builder.delimiter(delimiter).has_headers(false).flexible(true).comment(Some(b'#')).trim(csv::Trim::All);
-    let (mut rates, mut times, mut header) = (Vec::new(), Vec::new(), None);
+/// Returns the `rates` of a schedule.
+pub(super) fn read(table: &Table) -> Result<Value, String> {
+    let (mut rates, mut times) = (Vec::new(), Vec::new());
     let mut has_units = false;
-    for record in builder.from_reader(text.as_bytes()).records() {
-        let record = record.map_err(|error| format!("{name}: {error}"))?;
-        let start = record.position().map_or(0, |position| position.byte() as usize);
-        let wrong = |says: String| format!("{name}, line {}: {says}", line_at(&text, start));
-        let cells: Vec<&str> = record.iter().collect();
-        let cells = &cells[..cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1)];
-        let is_text = |cell: &&str| !cell.starts_with(|c: char| c.is_ascii_digit() || "+-.".contains(c));
-        match cells {
-            [] => {}
-            [first, ..] if rates.is_empty() && first.starts_with("sep=") => {}
-            _ if rates.is_empty() && header.is_none() && cells.iter().all(is_text) => header = Some(record.clone()),
-            [time, rate] => {
-                header
-                    .iter()
-                    .filter(|_| rates.is_empty())
-                    .try_for_each(|header| check_units(header, [time, rate]))
-                    .map_err(wrong)?;
-                has_units |= rate.contains('/');
-                let (at, rate) =
-                    (instant(time, delimiter).map_err(wrong)?, self::rate(rate, delimiter).map_err(wrong)?);
-                if let Some(before) = times.last().filter(|&&before| before >= at) {
-                    return Err(wrong(format!("the times must ascend, but {at} follows {before}")));
-                }
-                times.push(at);
-                rates.push(json!({ "at": at.to_string(), "rate": rate }));
-            }
-            _ => return Err(wrong(format!("expected two columns, a time and a rate, but found {}", cells.len()))),
+    table.for_each_row(&mut |row| {
+        if row.width() != 2 {
+            return Err(format!("expected two columns, a time and a rate, but found {}", row.width()));
         }
-        if rates.len() > MOST_ROWS {
-            return Err(format!("{name} has more than {MOST_ROWS} rates"));
+        if rates.len() == MOST_ROWS {
+            return Err(format!("there are more than {MOST_ROWS} rates"));
         }
-    }
+        if rates.is_empty() {
+            check_units(table.header(), [row.cell(0), row.cell(1)])?;
+        }
+
+        let at = table.notation.duration(row.cell(0), Some(Span::from_secs(1)))?;
+        if let Some(before) = times.last().filter(|&&before| before >= at) {
+            return Err(format!("the times must ascend, but {at} follows {before}"));
+        }
+
+        has_units |= row.cell(1).contains('/');
+        times.push(at);
+        rates.push(json!({ "at": at.to_string(), "rate": rate(row.cell(1), table.notation)? }));
+        Ok(())
+    })?;
 
     // A header alone cannot reveal a log, because it may be in any language.
-    let has_title = header.as_ref().and_then(|header| header.get(1)).is_some_and(names_rate);
+    let has_title = table.header().get(1).is_some_and(|title| names_rate(title));
     if !has_title && !has_units && !lie_on_grid(&times) {
         return Err(format!(
-            "{name} looks like a log of single requests: its times are irregular, and no column is called a rate. Count its \
-             requests per interval, or give it the header \"time,rate\" if it has rates"
+            "{} looks like a log of single requests: its times are irregular, and no column is called a rate. Replay it as a \
+             \"log\", or give it the header \"time,rate\" if it has rates",
+            table.name
         ));
     }
-    if rates.is_empty() { Err(format!("{name} has no rows of a time and a rate")) } else { Ok(rates.into()) }
+    Ok(rates.into())
 }
 
 /// Whether the title of a column has one of these words, or its plural.
@@ -90,11 +75,11 @@ fn lie_on_grid(times: &[Span]) -> bool {
 }
 
 /// Refuses plain numbers under a header that says that they are not seconds and operations per second.
-fn check_units(header: &csv::StringRecord, cells: [&str; 2]) -> Result<(), String> {
+fn check_units(header: &[String], cells: [&str; 2]) -> Result<(), String> {
     const OTHER_UNITS: [&str; 12] =
         ["ms", "millis", "millisecond", "us", "ns", "min", "minute", "h", "hour", "day", "rpm", "rph"];
     const RATES: [&str; 4] = ["rate", "rps", "qps", "request"];
-    if let Some(title) = header.get(0).filter(|title| has(title, &RATES) && !has(title, &["time"])) {
+    if let Some(title) = header.first().filter(|title| has(title, &RATES) && !has(title, &["time"])) {
         return Err(format!("the first column must have the times, but it is called \"{title}\""));
     }
     let is_plain = |cell: &str| cell.replace(',', ".").parse::<f64>().is_ok();
@@ -106,38 +91,9 @@ fn check_units(header: &csv::StringRecord, cells: [&str; 2]) -> Result<(), Strin
     }
 }
 
-/// Returns the number of the first line from a position on that is not empty.
-fn line_at(text: &str, position: usize) -> usize {
-    let rest = text.get(position..).unwrap_or_default().trim_start_matches(['\r', '\n']);
-    text[..text.len() - rest.len()].replace("\r\n", "\n").split(['\n', '\r']).count()
-}
-
-/// Returns a cell with a decimal point. Separators of thousands differ between countries, so a cell that may have one is refused.
-fn with_point(cell: &str, delimiter: u8) -> Result<String, String> {
-    let may_group = |mark: char| {
-        let parts = cell.split_once(mark).filter(|(whole, _)| whole.len() <= 3 && !whole.starts_with('0'));
-        parts.is_some_and(|(_, rest)| rest.chars().take_while(char::is_ascii_digit).count() == 3)
-    };
-    match delimiter != b';' && may_group(',') || delimiter == b';' && may_group('.') {
-        true => Err(format!("\"{cell}\" may have a separator of thousands: format the column without one")),
-        false => Ok(cell.replace(',', ".")),
-    }
-}
-
-/// Reads seconds, a duration with its unit, or `H:MM:SS`.
-fn instant(cell: &str, delimiter: u8) -> Result<Span, String> {
-    let text = with_point(cell, delimiter)?;
-    let parts = match text.split(':').collect::<Vec<_>>()[..] {
-        [hours, minutes, seconds] => vec![format!("{hours}h"), format!("{minutes}m"), format!("{seconds}s")],
-        _ => vec![text.parse::<f64>().map_or(text.clone(), |seconds| format!("{seconds:.9}s"))],
-    };
-    let sum = parts.iter().try_fold(Span::ZERO, |sum, part| duration(part).map(|span| sum + span));
-    sum.map_err(|_| format!("\"{cell}\" is not a time: write seconds, a duration such as 90s, or H:MM:SS"))
-}
-
 /// Reads operations per second, or a rate with its unit.
-fn rate(cell: &str, delimiter: u8) -> Result<String, String> {
-    let text = with_point(cell, delimiter)?;
+fn rate(cell: &str, notation: Notation) -> Result<String, String> {
+    let text = notation.with_point(cell)?.into_owned();
     // Computed cells have fifteen digits, which is more than a rate can hold.
     let text = text.parse::<f64>().map_or(text, |number| format!("{}/s", (number * 1e6).round() / 1e6));
     per_second(&text)
@@ -148,6 +104,10 @@ fn rate(cell: &str, delimiter: u8) -> Result<String, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn read(name: &str, bytes: &[u8]) -> Result<Value, String> {
+        super::read(&Table::open(name, bytes, None, &[], 2)?)
+    }
 
     #[test]
     fn files_read_alike_however_they_were_saved() {
