@@ -1,4 +1,4 @@
-//! A load balancer of one's own: `cargo run --example balancer -- run examples/balancer.json`. docs/your-own-policy.md explains it.
+//! A load balancer of one's own: `cargo run --example balancer -- run examples/balancer.json`. docs/your-own-protocol.md explains it.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Property tests of the register of `register.rs`, one of them with a bug to be found: `docs/property-testing.md` explains them.
+//! Property tests of the register of `register.rs`, one of them with a bug to be found: `docs/suites.md` explains them.
 //!
 //! `cargo test --example property_tests` runs them.
 

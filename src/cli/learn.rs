@@ -224,7 +224,7 @@ fn markdown(taught: &Taught<'_>) -> String {
          whereas the screens of a route count from 1: \"`cap` 2\" is shown there as lesson 2.\n\n\
          The right prediction is in bold, and the command below it runs the experiment in a terminal. With `--report lesson.html`, it\n\
          also writes [a page](page.md#question-and-answer) for a projector. That page does not know the lesson's question, so ask it yourself.\n\n\
-         On Linux you can follow lesson 4 with [a demonstration on real databases](cap-tutorial.md), in which etcd and Redis go through\n\
+         On Linux you can follow lesson 4 with [a demonstration on real databases](playground.md#cap-on-real-databases), in which etcd and Redis go through\n\
          one partition.\n";
     let (mut text, page) = match taught.file {
         None => (ours.to_owned(), "playground.html"),
@@ -247,7 +247,7 @@ fn markdown(taught: &Taught<'_>) -> String {
         let _ = writeln!(text, "| {} | {} |", literal(word), literal(meaning));
     }
     if taught.file.is_none() {
-        text.push_str("\nThe words of Partita itself are in the [glossary](reference/glossary.md).\n");
+        text.push_str("\nThe words of Partita itself are in the [glossary](concepts.md#glossary).\n");
     }
     text
 }

@@ -256,7 +256,7 @@ fn the_figures_of_runs_that_a_rule_has_ended_are_marked() {
 #[test]
 fn the_guide_shows_the_example() {
     let [guide, program, file] =
-        ["docs/your-own-policy.md", "examples/balancer.rs", "examples/balancer.json"].map(support::text_of);
+        ["docs/your-own-protocol.md", "examples/balancer.rs", "examples/balancer.json"].map(support::text_of);
     assert!(guide.contains(program.split_once("\n\n").unwrap().1) && guide.contains(&file));
 }
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::support::{by_tier, missing_families, read};
 
 /// A scenario that has a little of everything.
-fn everything() -> Value {
+pub fn everything() -> Value {
     json!({
         "version": 1,
         "title": "Everything",

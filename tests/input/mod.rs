@@ -1,5 +1,5 @@
 //! Readers of files: their schema, and their answers to absurd or damaged input.
 
-mod absurd;
+pub mod absurd;
 mod fuzz;
 mod schema;

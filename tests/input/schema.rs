@@ -284,10 +284,10 @@ fn without(document: &Document, pointer: &str) -> Document {
     Document::from_value("broken.json", &value).expect("JSON")
 }
 
-/// The page explains the format by one scenario, to which each fragment adds fields. The guide to chaos continues it.
+/// The page explains the format by one scenario, to which each fragment adds fields. The guide to faults continues it.
 #[test]
 fn the_example_that_grows_is_right() {
-    let page = text_of("docs/reference/scenario-format.md") + &text_of("docs/chaos.md");
+    let page = text_of("docs/reference/scenario-format.md") + &text_of("docs/faults.md");
     let mut example: Value = serde_json::from_str(&blocks(&page)[0].1).expect("JSON");
     let fragments = page.split("```json\n").skip(1).filter_map(|rest| rest.split_once("```")).map(|(text, _)| text);
     let mut added = 0;

@@ -1,6 +1,6 @@
 //! The templates of `scenarios/products` and the real servers go through the same partition and the same crash.
 //!
-//! With `--nocapture`, these tests print the rows of the table in `docs/internals/measurements.md`.
+//! With `--nocapture`, these tests print the rows of the table in `docs/internals/validation.md`.
 
 use std::path::Path;
 

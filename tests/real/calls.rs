@@ -1,5 +1,5 @@
 //! Compares `tcp` with the recorded figures of real gRPC and HTTP clients, and with the table of
-//! `docs/internals/measurements.md`.
+//! `docs/internals/validation.md`.
 //! `tests/real/run calls` records the figures.
 
 use partita::kernel::{Span, Time};
@@ -80,7 +80,7 @@ fn row(name: &str, series: &Value) -> (String, bool) {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn calls_over_tcp_agree_with_real_clients_as_the_manual_says() {
-    let manual = text_of("docs/internals/measurements.md");
+    let manual = text_of("docs/internals/validation.md");
     let mut missing = Vec::new();
     let mut agreeing = 0;
 
@@ -90,6 +90,6 @@ fn calls_over_tcp_agree_with_real_clients_as_the_manual_says() {
         missing.extend(Some(row).filter(|row| !manual.contains(row)));
     }
 
-    assert!(missing.is_empty(), "docs/internals/measurements.md lacks these rows:\n{}", missing.join("\n"));
+    assert!(missing.is_empty(), "docs/internals/validation.md lacks these rows:\n{}", missing.join("\n"));
     assert!(agreeing >= 15, "only {agreeing} of the 17 series that shaped the model agree");
 }

@@ -1,5 +1,5 @@
 //! Compares `tcp` with the recorded figures of a real gRPC channel to three servers, of which one fails, and with the table of
-//! `docs/internals/measurements.md`. `tests/real/run channels` records the figures.
+//! `docs/internals/validation.md`. `tests/real/run channels` records the figures.
 
 use partita::scenario::Run;
 use serde_json::{Value, json};
@@ -73,7 +73,7 @@ fn figures(run: &Run, settings: &Value) -> [f64; 3] {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_channel_to_three_servers_agrees_with_real_grpc_as_the_manual_says() {
-    let manual = text_of("docs/internals/measurements.md");
+    let manual = text_of("docs/internals/validation.md");
     let mut missing = Vec::new();
 
     for (name, series) in entries("channels") {
@@ -91,5 +91,5 @@ fn a_channel_to_three_servers_agrees_with_real_grpc_as_the_manual_says() {
         let agrees = (real[0] - predicted[0]).abs() <= 3.0 && (real[1] - predicted[1]).abs() <= real[1] / 5.0;
         assert!(agrees, "{name}: real {real:?}, predicted {predicted:?}");
     }
-    assert!(missing.is_empty(), "docs/internals/measurements.md lacks these rows:\n{}", missing.join("\n"));
+    assert!(missing.is_empty(), "docs/internals/validation.md lacks these rows:\n{}", missing.join("\n"));
 }

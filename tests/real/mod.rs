@@ -1,5 +1,5 @@
 //! Compares the templates in `scenarios/products/` with the recorded figures of the real programs, and with the table of
-//! `docs/internals/measurements.md`. `tests/real/run` records the figures and prints the table.
+//! `docs/internals/validation.md`. `tests/real/run` records the figures and prints the table.
 
 mod calls;
 mod channels;
@@ -95,7 +95,7 @@ fn the_recorded_predictions_are_those_of_the_templates() {
 #[test]
 fn each_prediction_matches_the_real_program_or_the_manual_explains_the_difference() {
     let (measurements, predictions, manual) =
-        (entries("measurements"), entries("predictions"), text_of("docs/internals/measurements.md"));
+        (entries("measurements"), entries("predictions"), text_of("docs/internals/validation.md"));
     let guide = text_of("docs/products.md");
     let differences = guide.split("\n## ").find(|section| section.starts_with("Differences")).unwrap();
     for (name, experiment) in entries("experiments") {

@@ -1,5 +1,5 @@
 //! Compares the template `products/shop` with the recorded series of the real shop, and with the table of
-//! `docs/internals/measurements.md`.
+//! `docs/internals/validation.md`.
 //! `tests/real/run shop` records the series.
 
 use std::ops::Range;
@@ -151,7 +151,7 @@ fn an_experiment_is_predicted_before_it_is_measured() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_template_agrees_with_the_real_shop_as_the_manual_says() {
-    let manual = text_of("docs/internals/measurements.md");
+    let manual = text_of("docs/internals/validation.md");
     let experiments = Vec::from_iter(entries("shop/experiments"));
     let results = in_parallel(&experiments, |(name, experiment)| (measured(name, experiment), predicted(experiment)));
 
@@ -163,7 +163,7 @@ fn the_template_agrees_with_the_real_shop_as_the_manual_says() {
         missing.extend(Some(format!("| `{name}` |{row}")).filter(|row| !manual.contains(row)));
         shares.extend(real.failed_percent.iter().copied().zip(model.failed_percent.iter().copied()));
     }
-    assert!(missing.is_empty(), "docs/internals/measurements.md lacks these rows:\n{}", missing.join("\n"));
+    assert!(missing.is_empty(), "docs/internals/validation.md lacks these rows:\n{}", missing.join("\n"));
 
     // The aim for blind predictions is 23 of 24 endpoints right about harm, and 20 within ten points.
     let right_about_harm = shares.iter().filter(|&&(real, model)| (real > HARM) == (model > HARM)).count();

@@ -36,7 +36,7 @@ const NEIGHBOURS: [(&str, &str); 5] =
 /// Modules that may not use a module of a lower layer: clients and checkers know no store, stores know no fault.
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
 
-/// The modules that may use a crate; `docs/internals/dependencies.md` has the reasons.
+/// The modules that may use a crate; `docs/CONTRIBUTING.md` has the reasons.
 const CRATES: [(&str, &[&str]); 25] = [
     ("libm", &["kernel", "call", "service", "explore", "report"]),
     ("rand_chacha", &["kernel"]),

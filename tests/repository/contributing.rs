@@ -22,13 +22,7 @@ fn the_guides_name_only_files_that_exist() {
     let is_placeholder = |word: &str| word == "x/tests.rs" || word.contains("COMMIT");
     let files = files_below(root());
     let exists = |word: &str| files.iter().flat_map(|file| file.ancestors()).any(|path| path.ends_with(word));
-    for guide in [
-        "docs/CONTRIBUTING.md",
-        "docs/internals/architecture.md",
-        "docs/internals/decisions.md",
-        "docs/internals/dependencies.md",
-        "docs/internals/releases.md",
-    ] {
+    for guide in ["docs/CONTRIBUTING.md", "docs/internals/architecture.md"] {
         let page = text_of(guide);
         let paths: Vec<_> = code_words(&page).filter(|word| is_path(word) && !is_placeholder(word)).collect();
         assert!(!paths.is_empty(), "no paths were recognised in {guide}");
@@ -40,7 +34,7 @@ fn the_guides_name_only_files_that_exist() {
 /// The registry refuses a package whose dependencies it does not have yet.
 #[test]
 fn the_first_release_publishes_every_package_after_its_dependencies() {
-    let guide = text_of("docs/internals/releases.md");
+    let guide = text_of("docs/CONTRIBUTING.md");
     let (_, section) = guide.split_once("## Publishing").expect("a section on publishing");
     let commands = section.lines().take_while(|line| !line.starts_with('#')).filter(|line| line.starts_with("    "));
     let order: Vec<_> =

@@ -3,7 +3,7 @@
 use crate::support::{Folder, assert_current};
 
 #[track_caller]
-fn assert_printed(page: &str, command: &str) {
+pub fn assert_printed(page: &str, command: &str) {
     let printed = Folder::new(&format!("generated-{}", page.replace('/', "-"))).run(command, 0);
     assert_current(&format!("docs/{page}"), &printed.stdout);
 }
@@ -28,11 +28,6 @@ fn the_page_of_points_is_what_is_printed() {
 fn the_committed_schema_is_what_is_printed() {
     assert_printed("scenario.schema.json", "schema");
     assert_printed("course.schema.json", "schema --course");
-}
-
-#[test]
-fn the_committed_reference_is_what_is_printed() {
-    assert_printed("reference/scenario-reference.md", "schema --markdown");
 }
 
 #[test]

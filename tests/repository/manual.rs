@@ -7,12 +7,10 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use expect_test::expect_file;
-use partita::scenario::{Registry, Scenario};
-use partita::store::{Crashes, Promise, Tolerance};
-use serde_json::{Value, json};
+use regex_lite::Regex;
+use serde_json::Value;
 
-use crate::support::{Folder, files_with_extension, relative_name, root, scratch, text_of};
+use crate::support::{Folder, files_below, files_with_extension, relative_name, root, scratch, text_of};
 
 /// Returns the paths of the README and of all pages of the manual.
 fn pages() -> Vec<String> {
@@ -175,101 +173,56 @@ fn the_first_command_of_the_readme_succeeds() {
     let readme = text_of("README.md");
     let arguments = readme.lines().find_map(|line| line.strip_prefix("    cargo run -- ")).expect("a command");
     let output = Command::new(env!("CARGO_BIN_EXE_partita")).args(arguments.split(' ')).current_dir(root()).output();
-    assert_eq!(output.expect("the program runs").status.code(), Some(0));
+    let output = output.expect("the program runs");
+    assert_eq!(output.status.code(), Some(0));
+
+    // The first fenced block quotes its output.
+    let quoted: Vec<_> = readme.split("```").nth(1).expect("a fenced block").lines().skip(1).collect();
+    assert_eq!(missing(&quoted, &String::from_utf8_lossy(&output.stdout)), None);
 }
 
 #[test]
 fn every_field_of_the_json_of_a_run_is_described() {
     let printed = Folder::new("manual-json").run("run first/ten-requests --format json", 0).stdout;
     let run: Value = serde_json::from_str(&printed).expect("JSON");
-    let page = text_of("docs/reference/run-json.md");
+    let page = text_of("docs/reference/command-line.md");
 
     for part in [&run, &run["messages"], &run["operations"], &run["checks"][0], &run["faults"][0]] {
         for field in part.as_object().expect("an object").keys() {
-            assert!(page.contains(&format!("`{field}`")), "docs/reference/run-json.md lacks {field}");
+            assert!(page.contains(&format!("`{field}`")), "docs/reference/command-line.md lacks {field}");
         }
     }
 }
 
-/// The settings that change what a kind promises or tolerates.
-const DECISIVE_SETTINGS: [(&str, &str); 14] = [
-    ("primary_replica", r#""failover": {}"#),
-    ("primary_replica", r#""failover": {}, "wait_for": {}"#),
-    ("primary_replica", r#""failover": { "fence": true }, "wait_for": {}"#),
-    ("queue", r#""durable": false"#),
-    ("quorum", r#""sloppy": false"#),
-    ("quorum", r#""versions": "last_writer_wins""#),
-    ("quorum", r#""tombstones_for": "1m""#),
-    ("raft", r#""reads": "local""#),
-    ("raft", r#""reads": { "lease": { "clock_drift_bound": "1%" } }"#),
-    ("single", r#""sync": "never""#),
-    ("single", r#""sync": { "interval": "1s" }"#),
-    ("transactional", r#""isolation": "snapshot""#),
-    ("transactional", r#""isolation": "read_committed""#),
-    ("transactional", r#""isolation": "read_uncommitted""#),
-];
-
-fn promise_words(promise: Promise) -> &'static str {
-    match promise {
-        Promise::Linearizable => "linearizability",
-        Promise::Durable => "no lost writes",
-        Promise::Fresh => "no stale reads",
-        Promise::Convergent => "convergence",
-        Promise::StrictSerializable => "strict serializability",
-        Promise::SnapshotIsolation => "snapshot isolation",
-        Promise::ReadCommitted => "read committed",
-        other => {
-            assert_eq!(other, Promise::ReadUncommitted, "a new promise needs its words");
-            "read uncommitted"
-        }
-    }
-}
-
-/// Returns the row of `docs/reference/promises.md` for a kind with some fields of JSON.
-fn promises_row(kind: &str, settings: &str) -> String {
-    let fields = match kind {
-        "cache" => json!({ "of": "db", "ttl": "1s" }),
-        "handler" => json!({ "steps": [{ "call": "db" }] }),
-        _ => serde_json::from_str(&format!("{{{settings}}}")).expect("JSON"),
-    };
-    let services = json!({ "subject": { kind: fields }, "db": { "single": {} } });
-    let file = json!({ "version": 1, "title": kind, "duration": "1s", "services": services });
-    let scenario = Scenario::parse(kind, file.to_string().as_bytes(), &Registry::standard()).expect("a scenario");
-    let (_, service) = scenario.services().find(|(name, _)| *name == "subject").expect("the service");
-
-    // The text above the table says this of all kinds.
-    let tolerance = service.tolerates();
-    assert!(tolerance.partitions && tolerance.messages && tolerance.pauses && !tolerance.damage, "{kind}");
-
-    let settings = if settings.is_empty() { "defaults".to_owned() } else { format!("`{settings}`") };
-    let promises: Vec<_> = service.promises().into_iter().map(promise_words).collect();
-    let promises = if promises.is_empty() { "none".to_owned() } else { promises.join(", ") };
-    let crashes = match tolerance.crashes {
-        Crashes::None => "no",
-        Crashes::Minority => "of a minority",
-        Crashes::All => "yes",
-    };
-    let clocks = if tolerance.clocks { "yes" } else { "no" };
-    let drift = match tolerance.drift_ppb {
-        0 => "no".to_owned(),
-        Tolerance::ANY_DRIFT => "yes".to_owned(),
-        ppb => format!("up to {}%", ppb / 10_000_000),
-    };
-    format!("| `{kind}` | {settings} | {promises} | {crashes} | {clocks} | {drift} |\n")
-}
-
-/// The table ends its page. `UPDATE_EXPECT=1` writes it anew.
+/// Code counts as words, but the bars of a table do not. `.gitattributes` names the generated pages.
 #[test]
-fn the_table_of_promises_is_what_the_kinds_declare() {
-    let mut page = text_of("docs/reference/promises.md");
-    let rule = "|---|\n";
-    page.truncate(page.rfind(rule).expect("a table") + rule.len());
+fn the_manual_can_be_read_in_an_afternoon() {
+    let attributes = text_of(".gitattributes");
+    let is_written =
+        |page: &String| page != "docs/SUMMARY.md" && !attributes.contains(&format!("{page} linguist-generated"));
+    let texts: Vec<_> = pages().into_iter().filter(is_written).map(text_of).collect();
+    let words = texts.iter().flat_map(|text| text.split_whitespace()).filter(|word| !word.starts_with('|')).count();
+    assert!(texts.len() <= 35, "the manual has {} written pages; merge some", texts.len());
+    assert!(words <= 60_000, "the manual has {words} written words; remove some");
 
-    for (kind, _) in Registry::standard().names() {
-        page += &promises_row(kind, "");
-        for (_, settings) in DECISIVE_SETTINGS.iter().filter(|(of, _)| *of == kind) {
-            page += &promises_row(kind, settings);
+    let links = text_of("README.md").matches("](").count();
+    assert!(links <= 40, "the README has {links} links");
+}
+
+/// This covers messages, the help of commands and comments. `.ci/book` checks the links between pages.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_sources_name_only_pages_that_exist() {
+    let page = Regex::new(r"\bdocs/[\w/-]+\.md").expect("a pattern");
+    let mut named = 0;
+    for file in ["src", "scenarios", "examples", "benches", ".ci"].into_iter().flat_map(files_below) {
+        let bytes = std::fs::read(&file).expect("a source");
+        for line in String::from_utf8_lossy(&bytes).lines().filter(|line| line.contains("docs/")) {
+            for name in page.find_iter(line).map(|found| found.as_str()) {
+                assert!(root().join(name).is_file(), "{} names {name}, which does not exist", file.display());
+                named += 1;
+            }
         }
     }
-    expect_file![root().join("docs/reference/promises.md")].assert_eq(&page);
+    assert!(named > 20, "only {named} names of pages were found");
 }

@@ -9,4 +9,6 @@ mod kinds;
 mod manual;
 #[cfg(unix)]
 mod release;
+#[cfg(all(feature = "processes", target_os = "linux", target_arch = "x86_64"))]
+mod tables;
 mod test_layout;

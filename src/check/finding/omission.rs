@@ -23,7 +23,7 @@ impl Omission {
     }
 }
 
-/// The reason for an omission. `docs/reference/check-details.md` defines each by its [name](Self::name).
+/// The reason for an omission. `docs/reference/command-line.md` defines each by its [name](Self::name).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reason {
     SideStore,

@@ -95,7 +95,7 @@ pub fn points_page(registry: &Registry) -> String {
     let mut page = String::from(
         "# Points\n\nA point is a place in the code of a kind's nodes where a rare behaviour may occur \
          (`cx.maybe(\"name\")`), as FoundationDB's BUGGIFY:\nlegal, but seldom met. Printed from the code by `partita list \
-         --points`. A scenario switches points on in\n[`maybe`](../chaos.md#points); \
+         --points`. A scenario switches points on in\n[`maybe`](../faults.md#points); \
          [`chaos` and a `swarm`](chaos-families.md#points) do it on their own. A kind keeps its promises\nwith any points at \
          any ratio, though a ratio near 1 may cost availability.\n",
     );

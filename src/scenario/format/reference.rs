@@ -13,7 +13,7 @@ use crate::model::scenario::Scenario;
 const INTRO: &str = "\
 # Scenario reference
 
-Every field of a scenario file, printed by `partita schema --markdown`. [The scenario file](scenario-format.md) explains how the
+Every field of a scenario file, printed by `partita schema --markdown`. The kind `process` needs `--programs DIR`. [The scenario file](scenario-format.md) explains how the
 parts work together, and the [units](scenario-format.md#values).
 
 - `a.b` is the field `b` of the object `a`, `a[].b` that of each element of a list, `a.*.b` that of each entry by name.

@@ -1,6 +1,6 @@
 //! The ledger: one fate for each acknowledged write at each store that it had to reach.
 //!
-//! The check `lost_writes`, its figure, its omissions and its causes all read this table. `docs/final-state.md` defines the fates.
+//! The check `lost_writes`, its figure, its omissions and its causes all read this table. `docs/verdicts.md` defines the fates.
 
 use crate::model::indices::StoreIndex;
 use crate::observe::route_state::Wait;

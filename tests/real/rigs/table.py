@@ -1,4 +1,4 @@
-"""The table of docs/internals/measurements.md: real and predicted figures side by side."""
+"""The table of docs/internals/validation.md: real and predicted figures side by side."""
 
 import math
 import statistics

@@ -10,14 +10,14 @@ use partita_store::{Crashes, Tolerance};
 
 const INTRO: &str = r#"# Chaos families
 
-Printed from the code by `partita list --chaos`. [The guide](../chaos.md) has an example.
+Printed from the code by `partita list --chaos`. [The guide](../faults.md#chaos) has an example.
 
 `"chaos": "harsh"` in a scenario file adds every [family](#families) of faults that each service tolerates (`Protocol::tolerates`);
 a warning names the services whose kinds tolerate none.
 `calm` and `realistic` add less of each. `"swarm": "harsh"` draws a random subset, because faults also hide each other (Groce et al.,
 Swarm Testing, ISSTA 2012): each family takes part with probability one half, with numbers between those of calm and those of the level, on
 a logarithmic scale. The draws are printed, and the resolved scenario lists the resulting faults. A swarm can also
-[draw other values of the file](../chaos.md#swarm).
+[draw other values of the file](../faults.md#swarm).
 
 ## Rules
 
