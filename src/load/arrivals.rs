@@ -112,7 +112,7 @@ impl Instants {
     /// Returns what a log says about the next arrival.
     pub(super) fn logged(&self) -> Option<LoggedRequest> {
         let schedule = self.schedule.as_ref()?;
-        Some(schedule.log()?.request(self.place_in(schedule) as u64))
+        Some(schedule.log()?.request_at(self.place_in(schedule)))
     }
 
     /// The next instant.

@@ -18,7 +18,7 @@ impl ArrivalSchedule {
     pub fn expected_by(&self, at: Time) -> f64 {
         match self {
             Self::Rates(rates) => rates.expected_by(at),
-            Self::Log(log) => log.count_before(at) as f64,
+            Self::Log(log) => log.expected_by(at),
         }
     }
 
@@ -26,7 +26,7 @@ impl ArrivalSchedule {
     pub(super) fn instant_of(&self, arrivals: f64) -> Time {
         match self {
             Self::Rates(rates) => rates.instant_of(arrivals),
-            Self::Log(log) => log.time_of(arrivals as u64),
+            Self::Log(log) => log.instant_of(arrivals),
         }
     }
 
@@ -34,7 +34,7 @@ impl ArrivalSchedule {
     pub fn start(&self) -> Option<Time> {
         match self {
             Self::Rates(rates) => rates.start(),
-            Self::Log(log) => log.times.first().copied(),
+            Self::Log(log) => Some(log.instant_of(0.0)),
         }
     }
 

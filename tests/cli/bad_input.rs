@@ -11,7 +11,7 @@ fn a_misspelt_field_has_a_caret_and_a_suggestion() {
 13 |       "timout": "1s"
    |       ^^^^^^^^ did you mean "timeout"?
    |
-   = help: known fields: calls, zone, prefer, arrivals, operations, endpoints, transactions, keys, patience, answers, inserts, reads and 8 more
+   = help: known fields: calls, zone, prefer, arrivals, operations, endpoints, transactions, keys, size, reply_size, patience, answers and 10 more
 "#;
     let printed = folder.run("validate split.json", 2);
     assert_eq!(printed.stderr, expected, "\n{}", printed.stderr);

@@ -92,7 +92,12 @@ fn a_table_gives_the_run_of_its_numbers_and_a_result_needs_no_file() {
     let summary = folder.run("validate in/a.json", 0).stdout;
     assert_says(
         &summary,
-        &["2 samples; mean 200us, p50 100us, p99 300us", "3 requests, the last at 600ms", "2 keys"],
+        &[
+            "2 samples; mean 200us, p50 100us, p99 300us",
+            "3 requests, the last at 600ms",
+            "2 keys",
+            "71ms between us and eu",
+        ],
     );
 
     folder.run("run in/a.json --script --out script", 0);
@@ -121,6 +126,19 @@ fn a_log_can_be_cut_sped_up_repeated_and_multiplied_by_a_surge() {
     assert_eq!(due(json!({ "skip": "50ms", "for": "250ms", "repeat": true }), json!([])), [50, 200, 300, 450]);
     let surge = json!([{ "surge": { "where": ["users"], "at": "50ms", "for": "220ms", "factor": 3 } }]);
     assert_eq!(due(json!({}), surge), [0, 100, 100, 100, 250, 250, 250, 300]);
+}
+
+#[test]
+fn a_log_at_a_steady_rate_draws_its_requests() {
+    let log = json!({ "times": [0, 1, 2, 3], "unit": "h", "keys": [0, 1, 1, 1], "poisson": "2000/s" });
+    let mut file = queue(&json!({ "log": log }));
+    file["services"]["api"]["handler"]["steps"] = json!([]);
+    let folder = Folder::new("tables-steady").with("a.json", file.to_string());
+    folder.run("sweep a.json --seeds 0..1 --requests --out out", 0);
+
+    // The standard deviations are 45 and 22.
+    let keys = numbers(&folder, "key");
+    assert!(keys.len().abs_diff(2_000) < 180 && keys.iter().filter(|&&key| key == 0).count().abs_diff(500) < 90);
 }
 
 #[test]
@@ -185,9 +203,9 @@ fn mistakes_around_tables_are_named() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_review_and_a_hunt_take_a_log_for_their_load() {
-    let times: Vec<_> = (0..900).map(|request| request * 33).collect();
+    let times: Vec<_> = (0..900).map(|request| request * 33 + if request == 0 { 0 } else { 60_000 }).collect();
     let mut file = queue(&json!({ "log": { "times": times, "unit": "ms", "sizes": vec![2; 900] } }));
-    file["duration"] = json!("30s");
+    file["duration"] = json!("90s");
     file["only_measures"] = json!(false);
     file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "99%" } }, "lost_writes"] });
     file["services"]["db"] = json!({ "primary_replica": { "replicas": 3, "failover": { "after": "2s" } } });

@@ -19,6 +19,9 @@ pub fn add_to(file: &mut Json, case: u64) {
         client["arrivals"] = json!({ "log": {
             "times": column(2_000), "unit": "ms", "sizes": column(3), "for": "2s", "repeat": true, "spread": "1ms",
         } });
+        if draws.below(3) == 0 {
+            client["arrivals"]["log"]["poisson"] = json!(format!("{rate}/s"));
+        }
     }
     add_to_services(&mut file["services"], &mut draws);
 

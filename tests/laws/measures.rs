@@ -148,6 +148,7 @@ fn busy_time_equals_the_work_that_was_done() {
             });
             // A killed process leaves its work unfinished.
             each_with(service, "liveness", &mut |health| health["liveness"]["failure_threshold"] = json!(1_000));
+            each_with(service, "per", &mut |step| super::remove(step, &["per"]));
             each_with(service, "work", &mut |step| step["work"] = json!(WORK.to_string()));
             each_with(service, "apply", &mut |store| store["apply"] = json!(WORK.to_string()));
             // A computation that begins after its deadline is skipped, and has a record too.

@@ -61,7 +61,6 @@ fn reader_at_cut_replica(control: &Control, experiment: &Experiment) -> Option<E
     // The reader has no endpoints.
     if let Some(log) = reader.get_mut("arrivals").and_then(|arrivals| arrivals.get_mut("log")?.as_object_mut()) {
         log.shift_remove("endpoints");
-        log.insert("repeat".to_owned(), json!(true));
     }
     reader.insert("operations".to_owned(), json!({ "read": 1 }));
     reader.insert("prefer".to_owned(), json!(format!("{}-{replica}", experiment.part)));

@@ -187,7 +187,7 @@ impl DesignFile {
         };
 
         for client in &facts.clients {
-            design.repeat_log(client, peaks);
+            design.steady_log(client, peaks);
             let Some(arrivals) = until_peak(&design.resolved["clients"][&client.name]["arrivals"], client.peak)
             else {
                 continue;
@@ -201,20 +201,19 @@ impl DesignFile {
         design
     }
 
-    /// Lets the log of a client last as long as any experiment, by repeating its peak or all of it.
-    fn repeat_log(&mut self, client: &ClientFacts, peaks: Peaks) {
-        if self.resolved["clients"][&client.name]["arrivals"].get("log").is_none() {
-            return;
+    /// Draws the requests of a client's log at its peak rate, or else at its mean rate. At their own times, an experiment might meet
+    /// a pause, or the end of the log.
+    fn steady_log(&mut self, client: &ClientFacts, peaks: Peaks) {
+        let Some((mean, peak)) = client.rates_of_log else { return };
+        if peak > mean {
+            self.peaks = Some(peaks);
         }
-        let pointer = format!("/clients/{}/arrivals/log", client.name);
-        self.edit((format!("{pointer}/repeat"), json!(true)));
 
-        let Some((skip, length)) = client.peak_of_log else { return };
-        self.peaks = Some(peaks);
-        if peaks == Peaks::Held {
-            self.edit((format!("{pointer}/skip"), json!(skip.to_string())));
-            self.edit((format!("{pointer}/for"), json!(length.to_string())));
-        }
+        let per_day = (86_400.0 * if peaks == Peaks::Held { peak } else { mean }).ceil().min(86_400e9);
+        let (pointer, rate) =
+            (format!("/clients/{}/arrivals/log/poisson", client.name), json!(format!("{per_day}/d")));
+        self.resolved["clients"][&client.name]["arrivals"]["log"]["poisson"] = rate.clone();
+        self.edit((pointer, rate));
     }
 
     /// Starts each steady load after the first elections. The calls that fail in them would leave a healthy caller ejected, or its

@@ -7,15 +7,17 @@ use partita_scenario::{duration, measured_nanos};
 
 const MARKS: [char; 2] = ['.', ','];
 
-/// What programs write in place of a number. Such a cell is no title and no comment, so that it is reported.
-const MISSING: [&str; 12] =
-    ["nan", "na", "n/a", "null", "none", "inf", "timeout", "#n/a", "#div/0!", "#value!", "#ref!", "#num!"];
+/// What programs write in place of a number. Such a cell is no title, so that it is reported.
+const MISSING: [&str; 7] = ["nan", "na", "n/a", "null", "none", "inf", "timeout"];
 
 /// Whether a cell is a number or a date, or stands for one.
 pub(super) fn is_value(cell: &str) -> bool {
     let cell = cell.trim();
+    let is_error_of_spreadsheet =
+        cell.len() > 2 && cell.starts_with('#') && !cell.contains(|c: char| c.is_lowercase() || c.is_whitespace());
     cell.trim_start_matches(['+', '-', '.', '[']).starts_with(|c: char| c.is_ascii_digit())
         || MISSING.iter().any(|word| cell.eq_ignore_ascii_case(word))
+        || is_error_of_spreadsheet
 }
 
 /// The marks that are known to be decimal in a table.

@@ -4,7 +4,8 @@ use jiff::fmt::strtime;
 use jiff::fmt::temporal::Pieces;
 use jiff::tz::Offset;
 
-const DAYS: [&str; 7] = ["%Y/%m/%d", "%d.%m.%Y", "%d/%m/%Y", "%m/%d/%Y", "%d-%m-%Y", "%d %b %Y", "%b %d, %Y"];
+const DAYS: [&str; 8] =
+    ["%Y/%m/%d", "%d.%m.%Y", "%d/%m/%Y", "%m/%d/%Y", "%d-%m-%Y", "%m-%d-%Y", "%d %b %Y", "%b %d, %Y"];
 const TIMES: [&str; 2] = ["%H:%M:%S%.f", "%I:%M:%S%.f %p"];
 
 /// The dates of web servers' logs, of mail and of HTTP, and those of Go and Ruby.
@@ -26,6 +27,12 @@ impl DateSpelling {
     pub(super) fn common() -> impl Iterator<Item = Self> {
         let combined = DAYS.into_iter().flat_map(|day| TIMES.map(|time| format!("{day} {time}")));
         std::iter::once(Self::Iso).chain(combined.chain(OTHERS.map(str::to_owned)).map(Self::Format))
+    }
+
+    /// Whether a cell has this spelling, with a whole year. In `24-01-13`, either end might be the year.
+    pub(super) fn fits(&self, cell: &str) -> bool {
+        const A_MILLENNIUM: i128 = 1_000 * 365 * 86_400 * 1_000_000_000;
+        self.parse(cell).is_ok_and(|nanos| nanos > -A_MILLENNIUM)
     }
 
     /// Returns the nanoseconds since 1970.

@@ -23,16 +23,29 @@ pub(super) fn read(table: &Table, source: &TableSource) -> Result<Value, String>
     }
     let [size, reply_size, key, endpoint] = columns;
 
-    let mut times = Times::new(table.first_row().get(time).map_or("", String::as_str), source, table.notation)?;
+    // The date may have a column of its own, just before the time of day.
+    let first = table.first_row().get(time).cloned().unwrap_or_default();
+    let with_date = time.checked_sub(1).and_then(|date| Some(format!("{} {first}", table.first_row().get(date)?)));
+    let with_date = with_date.filter(|text| DateSpelling::common().any(|spelling| spelling.fits(text)));
+
+    let unit = table.checked_unit(time, source.unit()?)?;
+    let mut times = Times::new(with_date.as_ref().unwrap_or(&first), source, table.notation, unit);
     let [mut sizes, mut reply_sizes, mut keys, mut endpoints] = [const { String::new() }; 4];
     let mut numbers_of_keys = HashMap::<String, usize>::new();
     let mut names = Names::default();
     table.for_each_row(&mut |row| {
-        times.push(row.filled(time)?)?;
-        for (series, column) in [(&mut sizes, size), (&mut reply_sizes, reply_size)] {
-            if let Some(column) = column {
-                push_size(series, row.filled(column)?, table.notation)?;
-            }
+        match with_date {
+            Some(_) => times.push(&format!("{} {}", row.filled(time - 1)?, row.filled(time)?))?,
+            None => times.push(row.filled(time)?)?,
+        }
+
+        if let Some(column) = size {
+            push_size(&mut sizes, row.filled(column)?, table.notation)?;
+        }
+        if let Some(column) = reply_size {
+            // The logs of web servers have a dash for a reply without a body.
+            let cell = row.filled(column)?;
+            push_size(&mut reply_sizes, if cell == "-" { "0" } else { cell }, table.notation)?;
         }
 
         if let Some(column) = key {
@@ -57,8 +70,7 @@ pub(super) fn read(table: &Table, source: &TableSource) -> Result<Value, String>
 }
 
 fn push_size(series: &mut String, cell: &str, notation: Notation) -> Result<(), String> {
-    // The logs of web servers have a dash for a reply without a body.
-    let text = notation.with_point(if cell == "-" { "0" } else { cell })?;
+    let text = notation.with_point(cell)?;
     let size = text.parse().ok().filter(|size: &f64| (0.0..=1e15).contains(size));
     let size = size.ok_or_else(|| format!("\"{cell}\" is not a size: write a number from 0 to 10^15"))?;
     if size.fract() == 0.0 {
@@ -81,17 +93,17 @@ enum Times {
 }
 
 impl Times {
-    fn new(first: &str, source: &TableSource, notation: Notation) -> Result<Self, String> {
+    fn new(first: &str, source: &TableSource, notation: Notation, unit: Option<Span>) -> Self {
         let spellings: Vec<_> = match &source.format {
             Some(format) => vec![DateSpelling::Format(format.clone())],
             // ISO 8601 would take a number of eight digits for a date.
             None if first.parse::<f64>().is_ok() => Vec::new(),
-            None => DateSpelling::common().filter(|spelling| spelling.parse(first).is_ok()).collect(),
+            None => DateSpelling::common().filter(|spelling| spelling.fits(first)).collect(),
         };
         if spellings.is_empty() {
-            return Ok(Self::Numbers { notation, unit: source.unit()?, times: Vec::new() });
+            return Self::Numbers { notation, unit, times: Vec::new() };
         }
-        Ok(Self::Dates(spellings.into_iter().map(|spelling| (spelling, Vec::new())).collect()))
+        Self::Dates(spellings.into_iter().map(|spelling| (spelling, Vec::new())).collect())
     }
 
     fn push(&mut self, cell: &str) -> Result<(), String> {

@@ -110,7 +110,7 @@ impl TableLoader for TableFiles {
 
 fn samples(table: &Table, source: &TableSource) -> Result<Value, String> {
     let column = table.column_or_only("column", source.column.as_ref())?;
-    let unit = source.unit()?;
+    let unit = table.checked_unit(column, source.unit()?)?;
 
     let mut values = String::new();
     table.for_each_row(&mut |row| {

@@ -36,7 +36,10 @@ pub(super) fn read(table: &Table, source: &TableSource) -> Result<Value, String>
     }
 
     if table.header().len() < 2 {
-        return Err(format!("{} needs the zones in its header, and in its first column", table.name));
+        return Err(format!(
+            "{} needs the names of the zones in its header and in its first column, and numbers are no names",
+            table.name
+        ));
     }
     table.for_each_row(&mut |row| {
         for (column, to) in table.header().iter().enumerate().skip(1).filter(|(_, to)| !to.is_empty()) {
@@ -96,8 +99,13 @@ impl Matrix {
             return Err(format!("there are more than {MOST_ZONES} zones, which is the limit"));
         }
 
-        if !is_hole(cell) {
-            let nanos = table.notation.duration(cell, self.unit)?.as_nanos();
+        if is_hole(cell) {
+            return Ok(());
+        }
+
+        // No ping between two zones takes no time, so a zero only fills the other half of a triangle.
+        let nanos = table.notation.duration(cell, self.unit)?.as_nanos();
+        if nanos > 0 || pair.0 == pair.1 {
             let samples = self.cells.entry(pair).or_default();
             samples.extend([if samples.is_empty() { "" } else { "," }, &nanos.to_string()]);
         }

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use csv::StringRecord;
 use serde::Deserialize;
 
-use partita_kernel::{NotText, decode};
-use partita_scenario::closest;
+use partita_kernel::{NotText, Span, decode};
+use partita_scenario::{closest, time_unit};
 
 use super::cells::{Notation, is_value};
 
@@ -20,6 +20,9 @@ const SEPARATORS: [&str; 5] = ["\t", ";", "|", ",", " "];
 
 /// The separator of a table with one column, which no text has.
 const NO_SEPARATOR: &str = "\x1f";
+
+/// The labels of a last row that is no measurement.
+const SUMMARIES: [&str; 7] = ["total", "sum", "mean", "average", "median", "max", "min"];
 
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "a column is a title or a number from 1")]
@@ -41,6 +44,8 @@ pub(super) struct Table {
 struct Layout {
     /// It is empty if the table has none.
     header: Vec<String>,
+    /// Whether the header has a title that the scenario names.
+    is_named: bool,
     first_row: Vec<String>,
     /// The position of the first row in the text.
     start: usize,
@@ -66,9 +71,14 @@ impl Row<'_> {
         (0..self.0.len()).rfind(|&column| !self.cell(column).is_empty()).map_or(0, |last| last + 1)
     }
 
-    /// The errors of a spreadsheet, such as `#N/A` and `#DIV/0!`, are no comments.
+    /// Without the space, `#general` may be a key, and `#N/A` is the error of a spreadsheet.
     fn is_comment(&self) -> bool {
-        self.cell(0).starts_with('#') && !is_value(self.cell(0))
+        self.cell(0).strip_prefix('#').is_some_and(|rest| rest.chars().next().is_none_or(char::is_whitespace))
+    }
+
+    /// Whether it is the header that pandas writes for columns without names.
+    fn numbers_columns(&self) -> bool {
+        self.cell(0).is_empty() && (1..self.0.len()).all(|column| self.cell(column).parse() == Ok(column - 1))
     }
 
     fn cells(&self) -> Vec<String> {
@@ -94,6 +104,9 @@ impl Table {
         })?;
         if text.lines().nth(MOST_LINES).is_some() || text.split('\r').nth(MOST_LINES + 1).is_some() {
             return Err(format!("{name} has more than {MOST_LINES} lines, which is the limit: use a part of it"));
+        }
+        if text.trim().is_empty() {
+            return Err(format!("{name} is empty"));
         }
         if separator.is_some_and(|it| it.is_empty() || !it.is_ascii() || it.contains(['"', '\n', '\r'])) {
             return Err("a \"separator\" consists of ASCII characters other than quotes and line breaks".to_owned());
@@ -166,6 +179,21 @@ impl Table {
         }
     }
 
+    /// Returns the unit of a column of times, unless its title names another.
+    pub(super) fn checked_unit(&self, column: usize, unit: Option<Span>) -> Result<Option<Span>, String> {
+        let title = self.header().get(column).map_or("", String::as_str);
+
+        // A `d` or a `min` in a title is seldom a unit.
+        let words = title.split(|c: char| !c.is_alphabetic()).filter_map(|word| time_unit(word).ok());
+        let named = words.filter(|&named| named <= Span::from_secs(1)).last();
+        match (named, unit) {
+            (Some(named), Some(unit)) if named != unit => {
+                Err(format!("the column \"{title}\" of {} counts in {named}, but \"unit\" is {unit}", self.name))
+            }
+            _ => Ok(unit),
+        }
+    }
+
     fn columns(&self) -> String {
         match &self.header()[..filled_width(self.header())] {
             [] => format!("it has no header, and its columns are numbered from 1 to {}", self.width()),
@@ -175,25 +203,30 @@ impl Table {
 
     /// Passes each row to `take`, and puts the file and the line in front of its error.
     pub(super) fn for_each_row(&self, take: &mut dyn FnMut(Row<'_>) -> Result<(), String>) -> Result<(), String> {
-        let Layout { header, first_row, start } = &self.layout;
-        let columns = if header.is_empty() { first_row.len() } else { header.len() };
+        let Layout { header, first_row, start, .. } = &self.layout;
+        let model = if header.is_empty() { first_row } else { header };
+        let (fewest, most) = (filled_width(model), model.len());
+        let end_of_rows =
+            self.text.trim_end_matches(|c: char| c.is_whitespace() || c == char::from(self.delimiter)).len();
 
         let mut reader = reader(&self.text[*start..], self.delimiter);
         let mut record = StringRecord::new();
         while reader.read_record(&mut record).map_err(|error| format!("{}: {error}", self.name))? {
             let row = Row(&record);
+            let is_last = start + reader.position().byte() as usize >= end_of_rows;
             let taken = match row.width() {
                 0 => continue,
                 _ if row.is_comment() => continue,
                 // A quote that is never closed would hide all further rows in one cell.
-                _ if record.as_slice().contains(['\n', '\r'])
-                    && reader.position().byte() as usize + start == self.text.len() =>
-                {
-                    Err("a quote in this row is not closed before the end of the file".to_owned())
+                _ if is_last && record.as_slice().contains(['\n', '\r']) => {
+                    Err("a quote in this row is not closed".to_owned())
                 }
-                width if width > columns => {
-                    Err(format!("this row has {width} cells, but the table has {columns} columns"))
+                _ if is_last && SUMMARIES.iter().any(|word| row.cell(0).eq_ignore_ascii_case(word)) => {
+                    Err("this row looks like a summary of the others: delete it".to_owned())
                 }
+                width if width > most => Err(format!("this row has {width} cells, but the table has {most} columns")),
+                // Nothing tells which cell is missing.
+                _ if record.len() < fewest => Err(format!("this row has only {} of {fewest} cells", record.len())),
                 _ => take(row),
             };
 
@@ -215,11 +248,13 @@ impl Layout {
             wanted.iter().any(|it| matches!(it, Column::Title(it) if it.trim().eq_ignore_ascii_case(title)))
         };
         let named = rows.iter().position(|row| row.titles().iter().any(is_wanted));
-        let is_data = |row: &Row<'_>| !row.is_comment() && (named.is_some() || row.0.iter().any(is_value));
+        let is_data = |row: &Row<'_>| {
+            !row.is_comment() && (named.is_some() || row.0.iter().any(is_value) && !row.numbers_columns())
+        };
         let first = (named.map_or(0, |header| header + 1)..rows.len()).find(|&index| is_data(&rows[index]))?;
 
         let may_be_header = |row: &Row<'_>| {
-            !row.cell(0).starts_with("sep=") && (!row.is_comment() || row.width() == rows[first].width())
+            !row.cell(0).starts_with("sep=") && (!row.cell(0).starts_with('#') || row.width() == rows[first].width())
         };
         let header = named.or_else(|| rows[..first].iter().rposition(may_be_header));
         let mut header = header.map_or_else(Vec::new, |header| rows[header].titles());
@@ -228,7 +263,12 @@ impl Layout {
         if header.len() == 1 && rows[first].width() > 1 && named.is_none() {
             header.clear();
         }
-        Some(Self { header, first_row: rows[first].cells(), start: rows[first].0.position()?.byte() as usize })
+        Some(Self {
+            header,
+            is_named: named.is_some(),
+            first_row: rows[first].cells(),
+            start: rows[first].0.position()?.byte() as usize,
+        })
     }
 }
 
@@ -241,32 +281,44 @@ fn likely_separator(top: &str, wanted: &[&Column], least_columns: usize) -> &'st
     let has_title = single.is_some_and(|layout| !layout.header.is_empty());
 
     for separator in SEPARATORS {
-        let Some(Layout { header, first_row, .. }) = Layout::of(top, separator, wanted) else { continue };
+        let Some(Layout { header, is_named, first_row, .. }) = Layout::of(top, separator, wanted) else { continue };
         let fits = match separator {
             // A space also stands within a date, and before a unit.
-            " " => header.len() == first_row.len(),
+            " " => header.len() == first_row.len() || is_named && header.len() > 1,
             // Under one title, `1,5` is a number.
             "," if header.len() < 2 => needs_several || !has_title || filled_width(&first_row) == 1,
             _ => header.len() != 1 || filled_width(&first_row) == 1,
         };
-        if fits && first_row.len() > 1 {
+        if fits && (first_row.len() > 1 || is_named && header.len() > 1) {
             return separator;
         }
     }
     NO_SEPARATOR
 }
 
-/// Returns the text with the first of the `separators` in place of the others. A run of spaces counts as one.
+/// Returns the text with the first of the `separators` between all cells. Its lines keep their numbers.
 fn separated<'t>(text: &'t str, separators: &str) -> Cow<'t, str> {
     let (first, others) = separators.split_at(1);
     let text =
         if others.is_empty() { Cow::Borrowed(text) } else { text.replace(|c| others.contains(c), first).into() };
-    if first != " " {
-        return text;
+    match first {
+        " " => text.lines().map(|line| with_single_spaces(line) + "\n").collect(),
+        "|" => text.lines().flat_map(|line| [without_frame(line), "\n"]).collect(),
+        _ => text,
     }
+}
 
-    let lines = text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ").replacen("# ", "#", 1));
-    lines.map(|line| line + "\n").collect()
+/// A comment keeps a space that separates nothing.
+fn with_single_spaces(line: &str) -> String {
+    let line = line.split_whitespace().collect::<Vec<_>>().join(" ");
+    line.strip_prefix("# ").map(|rest| format!("#\u{a0}{rest}")).unwrap_or(line)
+}
+
+/// Removes the outer bars and the rules of a table in Markdown.
+fn without_frame(line: &str) -> &str {
+    let is_rule = line.contains("--") && line.chars().all(|c| "|-:+ ".contains(c));
+    let inner = line.trim().strip_prefix('|').and_then(|rest| rest.strip_suffix('|'));
+    if is_rule { "" } else { inner.unwrap_or(line) }
 }
 
 fn reader(text: &str, delimiter: u8) -> csv::Reader<&[u8]> {

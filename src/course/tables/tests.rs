@@ -37,6 +37,7 @@ fn samples_read_alike_however_they_were_saved() {
         "\u{feff}Results of 2024;;\r\n2 runs;;\r\n;;\r\nrun;MS;\r\na;1,5;\r\n;;\r\nb;20;\r\n",
         "sep=|\nrun|ms\na|1.5\nb|20\n",
         "\"run\"\t\"ms\"\n\"a;b,c\"\t\"1.5\"\n# warm\nb\t 20 \n",
+        "| run | ms |\n|---|--:|\n| #1 | 1.5 |\n| #2 | 20 |\n",
         "# run ms\n1   1.5\n2  20\n",
         "run,ms\n\"two\nlines\",1.5\nb,20",
     ];
@@ -66,10 +67,12 @@ fn no_row_is_dropped_in_silence() {
     check("ms\nNaN\n5\n", "a.csv, line 2: \"NaN\" is not a time");
     check("ms\n5\n#N/A\n", "line 3: \"#N/A\" is not a time");
     check("ms\n5\n-1\n", "line 3: \"-1\" is not a time");
-    check("ms\n5\n\nTotal\n", "line 4: \"Total\" is not a time");
     check("5\n1e30\n", "line 2: 1e30 is more than 584 years");
     check("a,b\n1,2\n", "add \"column\" to choose a column of a.csv; it has the columns \"a\", \"b\"");
-    check("", "a.csv has no rows");
+    check("", "a.csv is empty");
+    check("ms\n", "a.csv has no rows");
+    check("#WERT!\n5\n", "line 1: \"#WERT!\" is not a time");
+    check("latency (us)\n5\n", "counts in 1us, but \"unit\" is 1ms");
 
     let check = |text, expected| {
         assert_refused(TableKind::Samples, text, &json!({ "unit": "ms", "column": "time" }), expected)
@@ -77,6 +80,9 @@ fn no_row_is_dropped_in_silence() {
     check("time,run\n1,a\n1,5,b\n", "line 3: this row has 3 cells, but the table has 2 columns");
     check("time,run\n1,a\n,b\n", "line 3: column 1 is empty");
     check("time,run\n1,\"a\n2,b\n3,c\n", "line 2: a quote in this row is not closed");
+    check("time,run\n1\n2,b\n", "line 2: this row has only 1 of 2 cells");
+    check("run time size\n1 10 7\n2    7\n", "line 3: this row has only 2 of 3 cells");
+    check("run,time\na,1\n\nTotal,1\n,\n", "line 4: this row looks like a summary");
     check("tme,run\n1,a\n", "did you mean \"tme\"?");
     check("time,time\n1,2\n", "several columns");
     assert_refused(TableKind::Samples, "5\n", &json!({}), "line 1: 5 has no unit");
@@ -114,6 +120,16 @@ fn common_spellings_of_dates_give_the_same_times() {
 }
 
 #[test]
+fn a_date_may_have_its_own_column_and_pandas_may_number_the_columns() {
+    let text = "date time\n2024-01-01 10:00:00\n2024-01-02 10:00:05\n";
+    assert_eq!(read(TableKind::Log, text, &json!({ "time": "time" })).expect("a log")["times"], "0 86405000000000");
+
+    let fields =
+        read(TableKind::Samples, ",0\n0,10\n1,20\n", &json!({ "column": 2, "unit": "ns" })).expect("samples");
+    assert_eq!(fields["values"], "10 20");
+}
+
+#[test]
 fn doubtful_dates_are_refused() {
     let text = "01/02/2023 10:00:00\n02/02/2023 10:00:00\n";
     assert_refused(TableKind::Log, text, &json!({}), "can be read in two ways");
@@ -127,14 +143,21 @@ fn doubtful_dates_are_refused() {
         "line 2: 00:00:01 seems to be on the next day",
     );
     assert_refused(TableKind::Log, "2023-02-28 10:00:00\n2023-02-30 10:00:00\n", &json!({}), "line 2: \"2023-02-30");
+    assert_refused(
+        TableKind::Log,
+        "01-02-2024 23:59:59\n01-03-2024 00:00:01\n",
+        &json!({}),
+        "can be read in two ways",
+    );
+    assert_refused(TableKind::Log, "24-01-13 23:59:59\n", &json!({}), "add \"format\"");
     assert_refused(TableKind::Log, "17:04.0\n", &json!({}), "add \"format\"");
 }
 
 #[test]
 fn a_log_numbers_its_keys_and_names_its_endpoints() {
-    let source = json!({ "time": 1, "unit": "100ns", "size": 2, "key": 3, "endpoint": 4 });
+    let source = json!({ "time": 1, "unit": "100ns", "reply_size": 2, "key": 3, "endpoint": 4 });
     let text = "128166372003061639,0.5,b,GET /cart\n128166372003061629,-,a,404\n128166372003061630,7,b,get /CART\n";
-    let expected = json!({ "unit": "ns", "times": "1000 0 100", "sizes": "0.5 0 7", "keys": "0 1 0", "endpoints": "get_cart n404 get_cart" });
+    let expected = json!({ "unit": "ns", "times": "1000 0 100", "reply_sizes": "0.5 0 7", "keys": "0 1 0", "endpoints": "get_cart n404 get_cart" });
     assert_eq!(read(TableKind::Log, text, &source), Ok(expected));
     assert_refused(TableKind::Log, "1,1,a,x/y\n2,1,a,x.y\n", &source, "line 2: \"x/y\" and \"x.y\" would both get");
 }
@@ -144,6 +167,7 @@ fn a_matrix_and_a_list_of_pairs_give_the_same_round_trips() {
     let texts = [
         ",US East,eu\nUS East,1,70\neu,,2\n",
         "Pings\nfrom/to\tUS East\teu\nUS East\t1ns\t70 ns\neu\t-\t2\n",
+        "| | US East | eu |\n|---|---|---|\n| US East | 1 | 70 |\n| eu | 0 | 2 |\n",
         "US East,US East,1\nUS East,eu,70\neu,eu,2\n",
         "from;to;rtt\nUS East;US East;1\nUS East;eu;70\neu;US East;N/A\neu;eu;2\n",
     ];

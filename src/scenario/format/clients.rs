@@ -118,7 +118,6 @@ pub(crate) fn client(policies: &Policies) -> Shape<WrittenClient> {
             endpoints.check_logged(fields, &log.endpoint_names, &operations.0)?;
         }
 
-        let log_clock = log.map(|written| written.clock);
         let (arrivals, sessions) = (arrivals?, sessions?);
         let batch = if let Some(ArrivalProcess::Batch(job)) = arrivals { Some(job) } else { None };
         let process = (arrivals.as_ref(), sessions.and_then(NonZeroU32::new));
@@ -137,7 +136,6 @@ pub(crate) fn client(policies: &Policies) -> Shape<WrittenClient> {
             workload,
             batch,
             schedule,
-            log_clock,
             sizes: sizes?.unwrap_or_default(),
             patience: patience?,
             asks,
@@ -206,7 +204,10 @@ fn workload(
     let arrivals = match process {
         &ArrivalProcess::Open(rate, spacing) => Arrivals::Open { rate, spacing, sessions },
         &ArrivalProcess::Scheduled(_, spacing) => Arrivals::Open { rate: unchanged, spacing, sessions },
-        ArrivalProcess::Logged(_) => Arrivals::Open { rate: unchanged, spacing: Spacing::Constant, sessions },
+        ArrivalProcess::Logged(written) => {
+            let spacing = if written.log.steady_rate.is_some() { Spacing::Poisson } else { Spacing::Constant };
+            Arrivals::Open { rate: unchanged, spacing, sessions }
+        }
         ArrivalProcess::Closed(..) if sessions.is_some() => {
             fields.refuse("sessions", "a closed loop sets its own number of sessions");
             return None;

@@ -11,7 +11,9 @@ pub(crate) fn warn(scenario: &mut Scenario, places: &[&Place]) {
     let duration = scenario.duration;
     let mut warnings = Vec::new();
     for (client, place) in scenario.clients.iter().zip(places) {
-        let Some(log) = client.written.log().filter(|log| !log.repeats) else { continue };
+        let Some(log) = client.written.log().filter(|log| !log.repeats && log.steady_rate.is_none()) else {
+            continue;
+        };
         let (name, sent, all) = (quoted(&client.name), log.count_before(Time::ZERO + duration), log.times.len());
         let whole = Span::from_secs(log.times[all - 1].as_nanos() / 1_000_000_000 + 1);
 

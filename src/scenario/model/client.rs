@@ -23,7 +23,6 @@ pub(crate) struct WrittenClient {
     pub(crate) batch: Option<BatchJob>,
     /// The schedule of rates or the log. With either, the workload's own rate is 1/s.
     pub(crate) schedule: Option<Arc<ArrivalSchedule>>,
-    pub(crate) log_clock: Option<LogClock>,
     /// The sizes of the operations for which neither a log nor a script has any.
     pub(crate) sizes: RequestSizes,
     pub(crate) patience: Option<Sampler>,
@@ -72,25 +71,6 @@ impl WrittenClient {
 
 /// The guards of a client's calls, and the choice of replicas.
 pub(crate) type Guarded = (Arc<[Guard]>, Balance);
-
-/// The relation between the times of a log and those of a run.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct LogClock {
-    /// The time of the log at which the run begins.
-    pub(crate) start: Span,
-    pub(crate) speed: f64,
-}
-
-impl LogClock {
-    pub(crate) fn in_run(self, in_log: Span) -> Time {
-        Time::from_nanos(((in_log - self.start).as_nanos() as f64 / self.speed + 0.5) as u64)
-    }
-
-    /// Returns the time of the log that passes in a time of the run.
-    pub(crate) fn passing_in(self, in_run: Span) -> Span {
-        Span::from_nanos((in_run.as_nanos() as f64 * self.speed) as u64)
-    }
-}
 
 /// A closed loop without think time that ends after its last item.
 #[derive(Clone, Copy, Debug)]

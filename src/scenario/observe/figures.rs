@@ -1,7 +1,7 @@
 //! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
 use partita_check::{Figure, FigureSpec, Phase, Quantity, load_figures, mean_latency_of, performance_figures};
-use partita_host::GROUP_LAG;
+use partita_host::{GROUP_LAG, WAITING_SHARE};
 
 use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
@@ -45,7 +45,9 @@ impl FinishedRun<'_> {
             .unavailable_by_design
             .get_or_init(|| self.reach.unavailable_by_design(scenario, recording, self.ending.sealed.at));
         let mut figures = load_figures(metrics, history, windows, scenario.clients.len(), (by_design, &self.overdue));
-        figures.extend(self.figures_of_host());
+        let (waiting_shares, of_host): (Vec<_>, _) =
+            self.figures_of_host().into_iter().partition(|figure| figure.name == WAITING_SHARE);
+        figures.extend(of_host);
         figures.extend(endpoints::figures(scenario, recording, windows));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
@@ -76,6 +78,7 @@ impl FinishedRun<'_> {
                 .extend(service.figures(|_, _| Quantity::Nothing).into_iter().filter(|it| it.name == "lost_writes"));
         }
 
+        figures.extend(waiting_shares);
         for (index, client) in (0..).zip(&scenario.clients) {
             figures.push(mean_latency_of(&client.name, recording.counted_of(index), windows));
         }

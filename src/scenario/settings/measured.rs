@@ -1,8 +1,10 @@
 //! Summaries of the measured data in a scenario, by which a user can notice a wrong column or unit.
 
+use std::collections::BTreeMap;
+
 use partita_check::counted;
 use partita_host::SizeKind;
-use partita_kernel::{Span, Time};
+use partita_kernel::{Gather, Span, SplitMix64, Time};
 use partita_load::RequestLog;
 
 use crate::format::distribution::samples;
@@ -11,7 +13,7 @@ use crate::model::scenario::Scenario;
 use crate::reader::document::Document;
 use crate::reader::input::object;
 
-/// Returns a line for each distribution of samples and for each log, which begins with its JSON Pointer.
+/// Returns a line for each distribution of samples, for each log and for the round trips, which begins with its JSON Pointer.
 pub fn summaries_of_data(scenario: &Scenario) -> Vec<String> {
     let mut lines = Vec::new();
     for setting in scenario.indexed().all().filter(|it| it.name == "samples" && it.value.get("values").is_some()) {
@@ -26,7 +28,27 @@ pub fn summaries_of_data(scenario: &Scenario) -> Vec<String> {
             client.written.log().map(|log| format!("/clients/{}/arrivals/log: {}", client.name, of_log(log))),
         );
     }
+    if scenario.resolved["network"].get("round_trips").is_some() {
+        lines.extend(of_round_trips(scenario).map(|line| format!("/network/round_trips: {line}")));
+    }
     lines
+}
+
+/// Describes the nearest and the farthest pair of the scenario's zones, by one draw of each direction.
+fn of_round_trips(scenario: &Scenario) -> Option<String> {
+    let mut trips = BTreeMap::new();
+    let links: BTreeMap<_, _> = scenario.zone_links.iter().map(|(from, to, link)| ((from.0, to.0), link)).gather();
+    for ((from, to), link) in links.into_iter().filter(|((from, to), _)| from != to) {
+        let trip: &mut Span = trips.entry([from.min(to), from.max(to)]).or_default();
+        *trip = *trip + link.latency.sample(&mut SplitMix64::new(0));
+    }
+
+    let ends = [trips.iter().min_by_key(|it| it.1)?, trips.iter().max_by_key(|it| it.1)?];
+    let [nearest, farthest] = ends.map(|(zones, trip)| {
+        let [one, other] = zones.map(|zone| &scenario.zones[zone as usize]);
+        format!("{trip} between {one} and {other}")
+    });
+    Some(format!("from {nearest} to {farthest}"))
 }
 
 fn of_samples(mut samples: Vec<Span>) -> String {

@@ -9,8 +9,7 @@ use partita_load::RequestLog;
 use super::sizes::LARGEST_SIZE;
 use crate::format::series::{self, A_TIME, Series, series, span_of};
 use crate::format::tables::declare_source;
-use crate::model::client::LogClock;
-use crate::reader::input::{Fields, Role, boolean, duration, number, positive_duration};
+use crate::reader::input::{Fields, Role, boolean, duration, number, positive_duration, rate};
 use crate::reader::table_loader::TableKind;
 
 /// The highest key, as for the `count` of `keys`.
@@ -23,7 +22,6 @@ const FEWEST_FOR_COARSE_CLOCK: usize = 100;
 #[derive(Clone, Debug)]
 pub(super) struct WrittenLog {
     pub(super) log: RequestLog,
-    pub(super) clock: LogClock,
     /// The mean of each size that the log has.
     pub(super) mean_sizes: [Option<f32>; 2],
     pub(super) endpoint_names: BTreeSet<String>,
@@ -40,7 +38,9 @@ struct Columns<'a> {
 /// The settings that turn the times of a log into those of a run.
 struct Replay {
     spread: Option<Span>,
-    clock: LogClock,
+    start: Span,
+    speed: f64,
+    steady_rate: Option<f64>,
     length: Option<Span>,
     repeats: bool,
 }
@@ -97,9 +97,21 @@ fn replay(fields: &mut Fields<'_>) -> Option<Replay> {
         fields.optional("speed", "The factor on the rate of the log.", number(1e-6..=1e6).role(Role::Load), 1);
     let repeats =
         fields.optional("repeat", "Whether the log starts again at its end.", boolean().role(Role::Load), false);
+    let steady_rate = fields.maybe(
+        "poisson",
+        "Instead of the times of the log: independent random arrivals at this rate, each with a random request of the log.",
+        rate().role(Role::Load).map(|rate| rate.events as f64 * 1e9 / rate.per.as_nanos() as f64),
+    );
 
-    let clock = LogClock { start: start?.unwrap_or_default(), speed: speed? };
-    Some(Replay { spread: spread?, clock, length: length?, repeats: repeats? })
+    let start = start?.unwrap_or_default();
+    Some(Replay {
+        spread: spread?,
+        start,
+        speed: speed?,
+        steady_rate: steady_rate?,
+        length: length?,
+        repeats: repeats?,
+    })
 }
 
 /// Parses an optional column, which needs a value for each of `count` requests.
@@ -122,17 +134,17 @@ fn column<'s, T>(
 impl Replay {
     fn apply(&self, columns: &Columns<'_>) -> Result<WrittenLog, String> {
         let mut rows = self.sorted_rows(&columns.times)?;
-        let LogClock { start, .. } = self.clock;
+        let start = self.start;
         let (last, end) = (rows[rows.len() - 1].0, self.length.map_or(Span::MAX, |length| start + length));
         rows.retain(|&(time, _)| start <= time && time < end);
         if rows.is_empty() {
             return Err(format!("\"skip\" and \"for\" leave no request of this log, whose last one is at {last}"));
         }
 
-        let times: Vec<_> = rows.iter().map(|&(time, _)| self.clock.in_run(time)).collect();
+        let times: Vec<_> = rows.iter().map(|&(time, _)| self.in_run(time)).collect();
         let last = times[times.len() - 1].since(Time::ZERO);
         let length = match (self.length, last.as_nanos().checked_div(times.len() as u64 - 1)) {
-            (Some(_), _) => self.clock.in_run(end).since(Time::ZERO),
+            (Some(_), _) => self.in_run(end).since(Time::ZERO),
             // The next pass begins after the mean gap.
             (None, Some(gap @ 1..)) => last + Span::from_nanos(gap),
             (None, _) => last + Span::from_secs(1),
@@ -149,12 +161,17 @@ impl Replay {
             endpoints: endpoints.iter().map(|name| EndpointId::new(name)).collect(),
             length: length.max(last + Span::from_nanos(1)),
             repeats: self.repeats,
+            steady_rate: self.steady_rate,
         };
 
         let mean_sizes = SizeKind::ALL.map(|kind| mean([&requests, &replies][kind as usize]));
         let names: BTreeSet<_> = endpoints.into_iter().gather();
         let endpoint_names = names.into_iter().map(str::to_owned).gather();
-        Ok(WrittenLog { log, clock: self.clock, mean_sizes, endpoint_names })
+        Ok(WrittenLog { log, mean_sizes, endpoint_names })
+    }
+
+    fn in_run(&self, in_log: Span) -> Time {
+        Time::from_nanos(((in_log - self.start).as_nanos() as f64 / self.speed + 0.5) as u64)
     }
 
     /// Returns the time of each request since the earliest, with its row. A server logs a request when it ends, so rows may be out of
@@ -170,7 +187,8 @@ impl Replay {
         // The requests of one tick would arrive at once, and wait for each other as the real ones never did.
         let gaps = rows.windows(2).map(|pair| pair[1].0 - pair[0].0);
         let ties = gaps.clone().filter(|gap| gap.is_zero()).count();
-        if self.spread.is_none() && rows.len() >= FEWEST_FOR_COARSE_CLOCK && ties * 10 > rows.len() {
+        let is_unstated = self.spread.is_none() && self.steady_rate.is_none();
+        if is_unstated && rows.len() >= FEWEST_FOR_COARSE_CLOCK && ties * 10 > rows.len() {
             let tick = gaps.filter(|gap| !gap.is_zero()).min().unwrap_or(Span::from_secs(1));
             return Err(format!(
                 "{ties} of {} requests have the time of the one before. If the log's clock is that coarse, add \"spread\": \

@@ -13,9 +13,6 @@ use crate::model::scenario::{ClientSpec, Scenario};
 /// The peak of a schedule is looked for until `duration`, but at least for this long.
 const PEAK_HORIZON: Span = Span::from_secs(600);
 
-/// The peak of a log is its busiest part of this length.
-const PEAK_OF_LOG: Span = Span::from_secs(10);
-
 #[derive(Clone, Debug)]
 pub struct ClientFacts {
     pub name: String,
@@ -28,8 +25,8 @@ pub struct ClientFacts {
     pub peak: Span,
     /// The last instant that it names, which the `duration` of a run has to exceed.
     pub last_instant: Span,
-    /// The `skip` and `for` that choose the peak of its log, if that is longer than its peak.
-    pub peak_of_log: Option<(Span, Span)>,
+    /// The mean rate and the peak rate of its log, if it follows the times of one.
+    pub rates_of_log: Option<(f64, f64)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -78,6 +75,7 @@ pub(super) fn client_facts(scenario: &Scenario, client: &ClientSpec) -> ClientFa
     let written = &client.written;
     let horizon = Time::ZERO + scenario.duration.max(PEAK_HORIZON);
     let peak = written.schedule.as_ref().and_then(|schedule| Some(schedule.rates()?.peak_before(horizon)));
+    let timed_log = written.log().filter(|log| log.steady_rate.is_none());
     let job_start = written.batch.map(|job| job.start);
 
     let mut instants = Vec::new();
@@ -103,19 +101,8 @@ pub(super) fn client_facts(scenario: &Scenario, client: &ClientSpec) -> ClientFa
         sends_reads: client.examples().iter().any(|it| FlowSelector::Reads.selects(&it.request, None)),
         peak: peak.or(under_way).unwrap_or(Time::ZERO).since(Time::ZERO),
         last_instant: last_instant.unwrap_or(Time::ZERO).since(Time::ZERO),
-        peak_of_log: peak_of_log(client),
+        rates_of_log: timed_log.map(|log| (log.mean_rate(), log.peak_rate())),
     }
-}
-
-fn peak_of_log(client: &ClientSpec) -> Option<(Span, Span)> {
-    let (log, clock) = (client.written.log()?, client.written.log_clock?);
-    if log.length <= PEAK_OF_LOG {
-        return None;
-    }
-
-    // The times of the run are rounded, so the part begins a nanosecond early.
-    let start = log.busiest(PEAK_OF_LOG).as_nanos().saturating_sub(1).min((log.length - PEAK_OF_LOG).as_nanos());
-    Some((clock.start + clock.passing_in(Span::from_nanos(start)), clock.passing_in(PEAK_OF_LOG)))
 }
 
 pub(super) fn of(scenario: &Scenario) -> Vec<Flow> {
