@@ -340,11 +340,30 @@ impl WriteAnomalies {
             if let Some((read, value)) = shown.and_then(|&(read, _)| Some((read, object.seen(read)?))) {
                 self.add((write, Some(read)), selected, &|| {
                     let (history, origin) = (object.history, object.origin(value, write));
-                    text!("{}, but in the last read {}{}", clause(history, write), clause(history, read), origin)
+                    let gap = object.element(write).map(|element| hidden_gap(value, element));
+                    text!(
+                        "{}, but in the last read {}{}{}",
+                        clause(history, write),
+                        clause(history, read),
+                        gap,
+                        origin
+                    )
                 });
             }
         }
     }
+}
+
+/// Says where a list lacks an element, if the list is too long to be shown in full.
+fn hidden_gap(list: &Value, element: i64) -> Text {
+    if list.in_brief() == list.to_string() {
+        return Text::default();
+    }
+
+    let mut pairs = elements(list).unwrap_or_default().windows(2);
+    let gap = pairs.find(|pair| pair[0] < element && element < pair[1]);
+    let place = gap.map(|pair| text!(" between {} and {}", Text::data(pair[0]), Text::data(pair[1])));
+    text!(", which lacks {}{}", Text::data(element), place)
 }
 
 /// Describes the value on each holder of an object: `store-0 and store-1 hold 4 for k1`, `store-0 holds 4, store-1 holds nil for k1`.

@@ -20,7 +20,7 @@ use super::liveness::Recovery;
 use super::metrics::Reached;
 use super::roles::{Declared, LEADER, RoleLimit};
 use super::transactions::{IsolationReport, Level, TransactionError};
-use super::vacuity::could_see_a_write;
+use super::vacuity::{could_see_a_write, tried_to_see_a_write};
 use super::verdict::{Class, Verdict};
 use super::window::{Phase, Windows};
 use partita_host::{Request, Value};
@@ -389,7 +389,14 @@ impl Evidence<'_> {
         if finding.verdict != Verdict::Holds || could_see_a_write(self.history) {
             return finding;
         }
-        untested(finding, "No read could have seen an acknowledged write. Let clients read the keys that they write.")
+
+        let reason = if tried_to_see_a_write(self.history) {
+            "No read could have seen an acknowledged write. Clients tried to read the keys that were written, but those \
+             reads or writes failed or timed out."
+        } else {
+            "No read could have seen an acknowledged write. Let clients read the keys that they write."
+        };
+        untested(finding, reason)
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::writes::is_acknowledged_change;
-use partita_host::{Key, Request};
+use partita_host::{Key, Request, Value};
 use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
 
@@ -27,6 +27,15 @@ pub(super) fn could_see_a_write(history: &History) -> bool {
 
     // A read can also see a write that was invoked after it.
     could_see_a_foreign_write(history)
+}
+
+/// Whether a read [could have seen a write](could_see_a_write) if all operations had been answered.
+pub(super) fn tried_to_see_a_write(history: &History) -> bool {
+    let mut answered = history.clone();
+    for operation in answered.operations.iter_mut().filter(|it| !it.outcome.is_answered()) {
+        operation.outcome = Outcome::Ok(Value::Nil);
+    }
+    could_see_a_write(&answered)
 }
 
 /// Like [`could_see_a_write`], for models where any request may be a write: whether some object has two answered

@@ -7,7 +7,7 @@ use partita_host::{End, NodeId, Simulation};
 use partita_kernel::{Span, Time, stable_hash};
 use partita_store::commands::{Assertion, CommandRun};
 use partita_store::{BootRequest, CrashPoint, ExternalRecords, ExternalRun, ProcessExit, ScriptResult};
-use partita_tcp::names::{KnownService, RECONNECT_AFTER};
+use partita_tcp::names::{KnownService, RECONNECT_AFTER, address_of};
 use partita_tracer::TracerError;
 use partita_tracer::protocol::Command;
 
@@ -18,6 +18,7 @@ use crate::lock;
 use crate::machine::Machine;
 use crate::node::HostedMachine;
 use crate::replica::{Replica, Service, Shared};
+use crate::sockets::visible_ip;
 
 const MOST_MACHINES: usize = 50;
 
@@ -217,12 +218,15 @@ impl ExternalRun for Cluster {
         let system_calls = self.system_calls();
         let mut logs = Vec::new();
         let mut lines = Vec::new();
+        let mut names_by_address = BTreeMap::new();
         let mut executables = BTreeSet::new();
         let mut host_files = BTreeMap::new();
         for hosted in &self.machines {
             let mut machine = lock(&hosted.machine);
             machine.finish_lines();
             lines.extend(machine.log.news(machine.replica.node, machine.boot));
+            let address = visible_ip(address_of(machine.replica.node));
+            names_by_address.insert(address.to_string(), machine.replica.name.clone());
             logs.push((machine.replica.name.clone(), std::mem::take(&mut machine.log).to_text(machine.boot)));
             executables.append(&mut machine.executables);
             for (path, status) in std::mem::take(&mut machine.host_files) {
@@ -233,6 +237,7 @@ impl ExternalRun for Cluster {
         ExternalRecords {
             logs,
             lines,
+            names_by_address,
             host_files,
             system_calls,
             data_folders: Vec::new(),

@@ -88,7 +88,7 @@ impl Machine {
         let undone = Vec::from_iter(files.iter().filter(|file| file.writes > u64::from(file.is_torn)));
         if !undone.is_empty() {
             let names = listed(undone.iter().map(|file| &file.name));
-            self.note(Source::Fault, format!("the loss of power has undone writes to {names}"));
+            self.note(Source::Fault, format!("the loss of power has undone unsynced writes to {names}"));
         }
         if !names.is_empty() {
             self.note(

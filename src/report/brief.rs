@@ -12,10 +12,12 @@ use partita_scenario::{Run, Scenario};
 
 use super::audience::{Audience, wrap};
 use super::figures::{quantity, words_of};
+use super::findings::brief;
 use super::needed::needed_sentences;
 use super::prose::answered;
-use super::screen::{LINES, Part, columns, fitted, height};
+use super::screen::{LINES, Part, columns, cut, fitted, height};
 use super::served::served;
+use super::server_logs;
 use super::visible::Paint;
 
 pub(super) use checks::failure_lines;
@@ -87,6 +89,7 @@ pub fn labelled_outcome(
         parts.extend(scenario.only_measures().then(|| measured(run, width)));
     }
     parts.extend(checks::failure_lines(run, (width, paint)));
+    parts.push(logged_lines(run, width));
     parts.push(needed_lines(run, needed, width));
     parts.extend(bottleneck(run, width));
     parts.extend(has_started.then(|| note_lines(run, width)));
@@ -99,6 +102,14 @@ pub fn labelled_outcome(
         text = fitted(parts, (lines, width));
     }
     paint.finish(&text)
+}
+
+/// Quotes the lines of real servers that tell most about a refutation, each cut to the width of the screen.
+fn logged_lines(run: &Run, width: usize) -> Part {
+    let steps = if run.verdict.class().is_some() { server_logs::telling_steps(run) } else { Vec::new() };
+    let digits = steps.iter().map(|(at, _)| brief(*at).len()).max().unwrap_or(0);
+    let text = steps.iter().map(|(at, says)| cut(format!("  {:>digits$}  {says}", brief(*at)), width)).collect();
+    Part { forms: vec![text, String::new()], spare: 0, weight: 5 }
 }
 
 /// Says which faults the refuted checks need. The first statement is shown however small the screen is.

@@ -91,6 +91,14 @@ pub fn columns(line: &str) -> usize {
     line.split(|c| matches!(c, '\u{fdd0}'..='\u{fdef}')).map(UnicodeWidthStr::width).sum()
 }
 
+/// Ends a line, and cuts it off if it is wider than the screen.
+pub(super) fn cut(line: String, width: usize) -> String {
+    if columns(&line) <= width {
+        return line + "\n";
+    }
+    line.chars().take(width.saturating_sub(3)).chain("...\n".chars()).collect()
+}
+
 /// Pads a cell on the right to `width` columns. The padding of `format!` would count characters.
 pub fn left_aligned(cell: &str, width: usize) -> String {
     cell.to_owned() + &" ".repeat(width.saturating_sub(columns(cell)))

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use super::audience::has_processes;
-use super::deciding_messages::{MessageLine, horizon, message_lines};
+use super::deciding_messages::{MessageLine, message_lines};
 use super::fault_words::{fate_of_message, settings, strength, targets, turns};
 use super::findings::full_explanation;
 use partita_check::finding::{Limit, Measure};
@@ -19,7 +19,7 @@ use partita_load::{Operation, Outcome};
 use partita_scenario::{Run, duration};
 
 use super::history::is_custom_result;
-use super::protocol_steps::{climax, first_stimulus, protocol_steps};
+use super::protocol_steps::{climax, protocol_steps};
 use super::server_logs;
 use super::value_names::{ValueNames, request_name};
 
@@ -113,7 +113,7 @@ pub(super) fn story_lines(run: &Run) -> Option<(Vec<StoryLine>, usize)> {
     let completions = run.history().operations.iter().map(|operation| operation.completed);
     let last = outer.iter().map(|step| step.at).chain(completions).max();
     let (mut inner, left_out) = protocol_steps(run, climax(run).or(last).unwrap_or(Time::MAX));
-    inner.extend(logged_steps(run));
+    inner.extend(server_logs::steps(run));
     let mut lines = steps(run, inner);
 
     let instants: Vec<_> = lines.iter().map(|step| step.at).collect();
@@ -122,12 +122,6 @@ pub(super) fn story_lines(run: &Run) -> Option<(Vec<StoryLine>, usize)> {
     }
     lines.arrange_by_key(|line| (line.at, line.order));
     Some((lines, left_out))
-}
-
-/// Returns the lines of real servers that may have led to the failure.
-fn logged_steps(run: &Run) -> Vec<(Time, String)> {
-    let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) else { return Vec::new() };
-    server_logs::steps(run, first_stimulus(run).unwrap_or(Time::ZERO), horizon(run, check))
 }
 
 fn happened(text: &mut String, run: &Run) {
@@ -165,9 +159,10 @@ fn happened(text: &mut String, run: &Run) {
     }
 }
 
-/// Tells a long run of real processes by its last faults, with their sites and losses. A compaction may need hundreds of writes.
-fn list_last_faults(text: &mut String, run: &Run) {
-    let steps = steps(run, logged_steps(run));
+/// Returns the steps of a long run of real processes, and the places of those that tell it: the last faults, with their sites and
+/// losses, and the lines of the servers. A compaction may need hundreds of writes.
+pub(super) fn last_faults(run: &Run) -> (Vec<StoryLine>, Vec<usize>) {
+    let steps = steps(run, server_logs::steps(run));
     let last = |is_meant: fn(&StoryLine) -> bool, count: usize| {
         Vec::from_iter((0..steps.len()).rev().filter(|&place| is_meant(&steps[place])).take(count))
     };
@@ -176,7 +171,11 @@ fn list_last_faults(text: &mut String, run: &Run) {
     shown.extend(steps.iter().position(|step| step.is_named));
     shown.sort_unstable();
     shown.dedup();
+    (steps, shown)
+}
 
+fn list_last_faults(text: &mut String, run: &Run) {
+    let (steps, shown) = last_faults(run);
     let _ =
         writeln!(text, "The result has {} steps. These are its last faults, without most operations:", steps.len());
     list(text, run, &steps, shown);

@@ -136,6 +136,8 @@ pub struct ExternalRecords {
     pub logs: Vec<(String, String)>,
     /// The lines from which a story chooses: those after the boot that do not repeat a recent one.
     pub lines: Vec<LoggedLine>,
+    /// The name of each machine, by the address under which processes know it.
+    pub names_by_address: BTreeMap<String, String>,
     /// The fingerprints of the things on which a repeat depends: the computer, the folder of programs and each executable.
     pub environment: Vec<(String, String)>,
     /// The files of the host at which processes have looked, each with a hash of all that `stat` has told them.

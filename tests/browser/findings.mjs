@@ -101,6 +101,20 @@ export const findings = {
         },
     ),
 
+    'the finding of a false invariant rests where it became false': onOpening(
+        'raft/forgotten-vote',
+        async (page, finding) => {
+            const [, milliseconds] = /At ([\d.]+)ms, on store-1: replicas 0 and 1 both lead/.exec(finding);
+            const time = await page.evaluate(() => window.partita.clock.time);
+            assert.ok(Math.abs(time / 1e6 - Number(milliseconds)) < 1, `${time}`);
+
+            const leaders = page.locator('#system .replica[data-state~="leads"]');
+            assert.equal(await leaders.count(), 2);
+            await page.evaluate((time) => window.partita.clock.seek(time - 1e6), time);
+            assert.equal(await leaders.count(), 1);
+        },
+    ),
+
     'the finding of a failover counts as many lost writes as its chart': onOpening(
         'tests/browser/failover.json',
         async (page, finding) => {

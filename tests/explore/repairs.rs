@@ -3,10 +3,11 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use partita::scenario::Registry;
-use partita_advice::remedies::design::{DesignRepair, RepairProgress, RepairedDesign};
+use partita_advice::remedies::design::{DesignRepair, OpenFinding, RepairProgress, RepairedDesign};
 use partita_advice::weaknesses::{DEFAULT_EVENTS, WeaknessSearch};
 use partita_explore::Pool;
-use serde_json::json;
+use partita_report::labelled_repair_document;
+use serde_json::{Value, json};
 
 use crate::support;
 
@@ -19,8 +20,12 @@ fn repair(runs: u64, events: u64) -> RepairedDesign {
         "clients": { "app": { "calls": "api", "arrivals": { "constant": "60/s" }, "operations": { "read": 1 }, "guards": [] } },
         "hypothesis": { "always": [{ "availability": { "at_least": "95%" } }] },
     });
-    let document = &support::document(&file);
-    let scenario = &support::read(&file);
+    repair_file(&file, runs, events)
+}
+
+fn repair_file(file: &Value, runs: u64, events: u64) -> RepairedDesign {
+    let document = &support::document(file);
+    let scenario = &support::read(file);
     let registry = &Registry::standard();
 
     let spent = AtomicU64::new(0);
@@ -50,4 +55,42 @@ fn an_inconclusive_second_review_confirms_no_pass() {
     let without_experiments = repair(u64::MAX, 1).before;
     assert_eq!((passed.exit_code(), without_experiments.exit_code()), (0, 3));
     assert_eq!(RepairedDesign { second: Some(without_experiments), ..passed }.exit_code(), 3);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn stale_reads_behind_a_queue_are_blamed_on_the_queue() {
+    let by_request = json!({ "reads": [{ "call": "store" }], "writes": [{ "call": "inbox" }] });
+    let file = json!({
+        "version": 1, "title": "A queue", "warm_up": "1s", "duration": "10s", "network": { "latency": "1ms" },
+        "services": {
+            "store": { "single": {} },
+            "inbox": { "queue": { "visibility_timeout": "5s" } },
+            "worker": { "handler": {
+                "from": { "queue": "inbox", "at_once": 4 },
+                "steps": [{ "call": "store", "guards": [{ "retry": {} }, { "timeout": "500ms" }] }],
+            } },
+            "api": { "handler": { "steps": [{ "by_request": by_request }] } },
+        },
+        "clients": { "users": {
+            "calls": "api", "arrivals": { "constant": "20/s" }, "operations": { "read": 4, "write": 1 },
+            "keys": { "uniform": { "count": 5 } },
+        } },
+        "hypothesis": { "always": ["stale_reads"] },
+    });
+    let mut result = repair_file(&file, u64::MAX, DEFAULT_EVENTS);
+
+    let document = labelled_repair_document(&result, "a");
+    assert!(document["decisions"].to_string().contains(r#"The stale reads come from \"inbox\""#), "{document:#}");
+    assert!(!document["remarks"].to_string().contains("Choose a store"), "{}", document["remarks"]);
+
+    // If all findings stay open, the playground names those that it lists, and no merged one.
+    let findings: Vec<_> = result.after.open_findings().map(|it| (it.id.clone(), it.merged_into.is_none())).collect();
+    assert!(findings.iter().any(|(_, is_listed)| !is_listed));
+    result.open =
+        findings.iter().map(|(id, _)| OpenFinding { id: id.clone(), obvious: Vec::new(), tried: 0 }).collect();
+    let remarks = labelled_repair_document(&result, "a")["remarks"].to_string();
+    for (id, is_listed) in findings {
+        assert_eq!(remarks.contains(&format!("`{id}`")), is_listed, "{id} in {remarks}");
+    }
 }

@@ -26,7 +26,7 @@ fn a_lost_write_is_found_shrunk_told_and_kept() {
     assert_eq!((&failure["check"], &failure["shrunk"]["faults"]), (&json!("lost_writes"), &json!(1)));
     assert_has(
         failure["story"].as_str().unwrap(),
-        &["hits store-0", "has undone writes to appendonly", "store-0 logs: "],
+        &["hits store-0", "has undone unsynced writes to appendonly", "store-0 logs: "],
     );
 
     assert_has(&workspace.run("why bug.json", 1)[0], &["It holds without \"crash-", "No remedy was searched for"]);

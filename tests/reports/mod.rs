@@ -2,3 +2,4 @@
 
 mod findings;
 mod snapshots;
+mod wrong_data;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use partita_scenario::settings::design::Replication;
 use partita_scenario::settings::{Part, Role, WholeNumber};
-use partita_scenario::{Document, Guarantee, Registry, Run, Scenario, SettingName};
+use partita_scenario::{Check, Document, Guarantee, Registry, Run, Scenario, SettingName};
 
 use crate::weaknesses::{Mechanism, WeaknessId};
 
@@ -33,6 +33,8 @@ pub enum Redesign {
     ThirdZone(String),
     /// All endpoints reach this service through the same calls, so no guard can keep them apart.
     CallsByEndpoint(String),
+    /// Reads are stale because this queue acknowledges writes before their store has them.
+    DirectWrites(String),
 }
 
 impl Redesign {
@@ -60,6 +62,11 @@ impl Redesign {
             Mechanism::Doubled if scenario.programs().is_empty() => Some(Self::IdempotentWrites),
             Mechanism::Endpoint if !has_calls_by_endpoint(&id.part, scenario) => {
                 Some(Self::CallsByEndpoint(id.part.clone()))
+            }
+            Mechanism::Inconsistent
+                if let Some(queue) = run.checks.iter().find_map(Check::queue_behind_stale_read) =>
+            {
+                Some(Self::DirectWrites(queue.to_owned()))
             }
             _ => Self::against(scenario, run),
         }

@@ -16,6 +16,7 @@ use crate::vacuity::could_see_a_conflict;
 use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
 use crate::writes::{Kinds, written};
+use partita_host::Request;
 use partita_kernel::{Arrange, Span};
 
 /// The noun for the items that the checks of reads judge.
@@ -31,7 +32,12 @@ impl Evidence<'_> {
     /// A stale read and the write that it missed, in words.
     fn staleness(&self, stale: &StaleRead) -> Text {
         let (read, write) = (clause(self.history, stale.read), clause(self.history, stale.overwritten_by));
-        text!("{}, {} after that value was overwritten: {}", read, stale.by, write)
+        match self.history.operations[stale.overwritten_by].request {
+            Request::Append { element, .. } | Request::Insert { element, .. } => {
+                text!("{}, which lacks {}, {} after it was added: {}", read, Text::data(element), stale.by, write)
+            }
+            _ => text!("{}, {} after that value was overwritten: {}", read, stale.by, write),
+        }
     }
 
     pub(super) fn stale_reads(&self, phase: Phase, at_most: u64) -> Finding {
@@ -124,11 +130,9 @@ impl Evidence<'_> {
             None => {
                 "Every read returned the last version that was acknowledged before it began, or a newer one.".into()
             }
-            Some((read, stale)) => text!(
-                "The read furthest behind: {}, {} after that value was overwritten: {}; {} had been acknowledged by then.",
-                clause(self.history, read),
-                stale.by,
-                clause(self.history, stale.overwritten_by),
+            Some((_, stale)) => text!(
+                "The read furthest behind: {}; {} had been acknowledged by then.",
+                self.staleness(&stale),
                 Text::count(behind, "newer version")
             ),
         };

@@ -112,7 +112,12 @@ impl Direct<'_> {
                 // Elle's future read, a cycle of one transaction.
                 self.add(AnomalyKind::G1c, vec![index], story);
             } else if !known.allows(found) {
-                let story = || format!("{name} reads {} from {key}, {}.", shown(found), expectation(known, found));
+                let history = self.history;
+                let story = || {
+                    let (expected, foreign) =
+                        (expectation(known, found), newly_seen(history, object, (index, known), found));
+                    format!("{name} reads {} from {key}, {expected}{foreign}.", shown(found))
+                };
                 self.add(AnomalyKind::Internal, vec![index], story);
             }
             *known = OwnView { held: Some(found), appended: Vec::new() };
@@ -308,6 +313,27 @@ fn shown(found: ReadResult<'_>) -> String {
         ReadResult::Register(Some(value)) => value.to_string(),
         ReadResult::Register(None) => "nil".into(),
     }
+}
+
+/// Returns a clause with the elements of other transactions that a read has, and that an earlier read of its transaction lacks.
+fn newly_seen(
+    history: &TransactionHistory,
+    object: &ObjectVersions<'_>,
+    (reader, known): (usize, &OwnView<'_>),
+    found: ReadResult<'_>,
+) -> String {
+    let (Some(ReadResult::List(held)), ReadResult::List(found)) = (known.held, found) else { return String::new() };
+
+    let held: BTreeSet<_> = held.iter().gather();
+    let mut foreign = Vec::new();
+    for element in found.iter().filter(|element| !held.contains(element)) {
+        let writer = object.writer(Some(*element)).filter(|&writer| writer != reader);
+        foreign.extend(writer.map(|writer| format!("{element} of {}", history.name(writer))));
+    }
+    if foreign.is_empty() {
+        return String::new();
+    }
+    format!(": between two of its reads, the writes of other transactions became visible ({})", list(&foreign, NAMED))
 }
 
 /// Returns a clause that says what a read should have returned.

@@ -4,7 +4,7 @@ use super::super::value_names::{ValueNames, request_name};
 use crate::audience::{QUOTED_LINE, wrap};
 use crate::fallback;
 use crate::findings::{Printer, full_explanation};
-use crate::screen::{Part, columns, height, line, more};
+use crate::screen::{Part, cut, height, line, more};
 use crate::visible::Paint;
 use partita_check::{Class, Phase, Verdict};
 use partita_kernel::{Arrange, Time};
@@ -204,11 +204,7 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
         let (from, to) = (millis(operation.invoked), millis(operation.completed));
         let id = request_name(&history.id(operation));
         let [request, outcome] = [operation.request.to_string(), outcome].map(|data| names.print(&data));
-        let line = format!("    {from:>digits$} .. {to:>digits$} ms  {id:<13} {request} -> {outcome}");
-        if columns(&line) <= width {
-            return line + "\n";
-        }
-        line.chars().take(width.saturating_sub(3)).chain("...\n".chars()).collect()
+        cut(format!("    {from:>digits$} .. {to:>digits$} ms  {id:<13} {request} -> {outcome}"), width)
     };
     shown.iter().map(told).collect()
 }

@@ -14,6 +14,7 @@ use partita_kernel::{Arrange, Gather, Span, Time, stable_hash_str};
 use partita_load::{Operation, Outcome};
 use partita_scenario::{Home, Run, Scenario};
 
+use super::super::audience::has_processes;
 use super::super::fallback::lead_and_rest;
 use super::super::json::{digest, integer, ratio};
 use super::super::prose::answered;
@@ -77,6 +78,7 @@ fn run<'a>(side: &Side<'a>, object: Option<Key>) -> LazyJson<'a> {
         "title": scenario.title,
         "story": scenario.story,
         "question": scenario.question,
+        "hasProcesses": has_processes(run),
         "isVariant": scenario.is_changed(),
         "answer": answer_of(scenario, run),
         "asked": asked_figures(scenario, run),

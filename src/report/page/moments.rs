@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use partita_check::{Class, Verdict, stale_reads};
 use partita_fault::FaultReport;
-use partita_host::{Key, NodeId, Tag};
+use partita_host::{Key, NodeId, Request, Tag};
 use partita_kernel::{Arrange, Span, Time};
 use partita_scenario::{Check, Run, Scenario, Turn, TurnEvent};
 
@@ -15,13 +15,14 @@ use super::super::fault_words::targets;
 use super::super::findings::{Printer, brief};
 use super::super::json::integer;
 use super::super::prose::answered;
+use super::super::server_logs;
 use super::super::value_names::{ValueNames, request_name};
 use super::checks::explanation;
 use super::levels::ReplicaLevels;
 use super::replicas::replicas;
 use super::turns::{about, clause, duration, sentence};
 
-/// The limits on all steps, and on the steps about faults, about the operations of a witness, and about elections.
+/// The limits on all steps but the lines of real servers, and on the steps about faults, about the operations of a witness, and about elections.
 const MOST: usize = 8;
 const FAULTS: usize = 2;
 const OPERATIONS: usize = 5;
@@ -112,6 +113,10 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
             moments.push(moment);
         }
     }
+    if refuted.is_some() {
+        let logged = server_logs::telling_steps(run).into_iter();
+        moments.extend(logged.map(|(at, says)| Scene::around((at, at), says, Value::Null)));
+    }
     // Sorted by the state that they show, so that replicas never seem to go back in time.
     moments.arrange_by_key(|moment| moment.at);
     let answer = Some(first_sentences(&answered(scenario, run), ENDING)).filter(|answer| !answer.is_empty());
@@ -143,7 +148,13 @@ fn anomaly(run: &Run, names: ValueNames, check: &Check, shown: &[usize]) -> Vec<
             (Some(link), _) => Printer::short(&check.finding).with_values_of(run).print(&link.words),
             (None, Some((newer, by))) => {
                 let (read, writer) = (clause(run, names, operation), request_name(&run.history().id(newer)));
-                format!("{read}, which {writer} had overwritten {} earlier.", duration(by))
+                match newer.request {
+                    Request::Append { element, .. } | Request::Insert { element, .. } => {
+                        let element = names.print(&element.to_string());
+                        format!("{read}. It lacks {element}, which {writer} had added {} earlier.", duration(by))
+                    }
+                    _ => format!("{read}, which {writer} had overwritten {} earlier.", duration(by)),
+                }
             }
             (None, None) => about(run, names, operation),
         };

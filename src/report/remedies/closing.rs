@@ -114,6 +114,7 @@ pub(crate) const fn pattern(redesign: &Redesign) -> Option<&'static str> {
         | Redesign::Redrive
         | Redesign::ConditionalWrite
         | Redesign::IdempotentWrites
+        | Redesign::DirectWrites(_)
         | Redesign::CallsByEndpoint(_) => None,
     }
 }
@@ -151,6 +152,10 @@ pub(crate) fn redesign_words(redesign: &Redesign) -> String {
         Redesign::DeadLetterQueue(consumer) => &format!(
             "Nothing limits the deliveries of a message to \"{consumer}\". A queue can set it aside with `max_receives` \
              and `dead_letters_to`, and the consumer of a topic can skip it. Either way, somebody has to handle it."
+        ),
+        Redesign::DirectWrites(queue) => &format!(
+            "The stale reads come from \"{queue}\": it acknowledges a write before the store has it, and no kind of store \
+             changes that. Send the writes that readers need at once to the store itself, or allow stale reads."
         ),
         Redesign::ThirdZone(store) => &format!(
             "\"{store}\" needs a majority of its replicas, and one of two zones always has at least half of them. It needs \

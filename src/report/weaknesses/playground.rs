@@ -53,7 +53,11 @@ pub fn labelled_repair_document(result: &RepairedDesign, name: &str) -> Value {
         })
     });
     let prices = result.prices.iter().map(|it| format!("The price of all repairs, {}.", whole_price_words(it)));
-    let open = result.open.iter().map(|it| format!("Still open: `{}`. {}", it.id, words.open_words(it)));
+
+    // The playground lists one finding for each cause, so it has no place for a merged one.
+    let is_listed = |id| result.after.findings.iter().any(|it| it.id == id && it.merged_into.is_none());
+    let open = result.open.iter().filter(|it| is_listed(it.id.clone()));
+    let open = open.map(|it| format!("Still open: `{}`. {}", it.id, words.open_words(it)));
 
     let mut after = labelled_review_document(&result.after, name);
     if result.exit_code() != result.after.exit_code() {

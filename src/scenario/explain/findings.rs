@@ -6,6 +6,7 @@ use partita_kernel::Time;
 
 use crate::explain::cause::{Explainer, follow_lead};
 use crate::explain::facts::chain::{Account, Cause, Chain};
+use crate::explain::facts::reads::{ReadCause, SourceRole};
 use crate::explain::facts::settings::{NamedSetting, named_settings};
 use crate::explain::facts::signature::CauseSignature;
 use crate::explain::facts::writes::WriteLoss;
@@ -113,6 +114,18 @@ impl Check {
             {
                 Some((it.new.0.as_str(), it.promoted?))
             }
+            _ => None,
+        })
+    }
+
+    /// Returns the queue whose early acknowledgement of a write has made a read stale.
+    #[must_use]
+    pub fn queue_behind_stale_read(&self) -> Option<&str> {
+        self.causes.0.iter().find_map(|cause| match cause {
+            Cause::Read(ReadCause::Source(
+                _,
+                SourceRole::Unwritten { queue: Some(queue) } | SourceRole::Reverted { queue, .. },
+            )) => Some(queue.0.as_str()),
             _ => None,
         })
     }

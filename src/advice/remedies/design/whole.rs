@@ -116,7 +116,7 @@ fn add_leftover(planner: &Planner<'_>, variant: &Variant, id: &WeaknessId, resul
 fn choice(planner: &Planner<'_>, variant: &Variant, target: &Target) -> Option<Choice> {
     let bench = planner.bench;
     let redesign = target.attempts.redesign.clone();
-    if !matches!(redesign, None | Some(Redesign::DeadLetterQueue(_))) {
+    if !matches!(redesign, None | Some(Redesign::DeadLetterQueue(_) | Redesign::DirectWrites(_))) {
         return redesign.map(Choice::Redesign);
     }
 

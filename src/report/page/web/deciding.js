@@ -1,5 +1,5 @@
 // @ts-check
-// The story of a small failure with the messages that decided it. Each message leads to its arrow in the diagram.
+// The story of a failure with the messages, or the lines of real servers, that decided it. Each message leads to its arrow in the diagram.
 
 import { element } from './bus.js';
 import { timeWords } from './model.js';
@@ -11,7 +11,9 @@ export const DECIDING_MESSAGES = {
     lead: '',
     isWanted: (run) => run.story_lines.length > 0,
     mount(place, run, bus) {
-        const lead = 'Faults, operations and selected messages. Choose a message to see it in the diagram.';
+        const lead = run.hasProcesses
+            ? "Faults, operations and selected lines from the servers' logs. A name in angle brackets stands for that machine's address."
+            : 'Faults, operations and selected messages. Choose a message to see it in the diagram.';
         const lines = element('ol', { class: 'story-lines' }, ...run.story_lines.map((line) => storyLine(line, bus)));
 
         // The readers of a lesson have its narration, and need no fields of messages.

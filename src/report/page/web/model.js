@@ -14,7 +14,7 @@
  *   inTime: Amount | null, undecided: number | null, tolerated: import('./picture/finding.js').HarmGroup[],
  *   harm: import('./picture/finding.js').HarmGroup[], sites: import('./picture/finding.js').Site[],
  *   notJudged: string | null, decisiveNotJudged: string | null, operations: number[], drawings: import('./timeline.js').Drawing[],
- *   faults: string[], lostWrite: number | null, outdatedRead: { read: number, newer: number } | null }} Check
+ *   faults: string[], lostWrite: number | null, violatedAt: number | null, outdatedRead: { read: number, newer: number } | null }} Check
  *   `count` is the measured value if that is a count, and `noun` names the counted things. `statesExpected` says that `observed`
  *   implies `expected`. `cause` has the sentences that explain the verdict, and `mainCause` has
  *   them without advice and lesser causes. `notJudged` lists what the check left out, and `decisiveNotJudged` the parts of that which
@@ -24,6 +24,7 @@
  *   `inTime` is the share of requests within the limit, if the quantile of a latency was never answered. `undecided` counts the items
  *   whose unknown fate has kept the check from holding. `tolerated` is the harm within the limit of a check that holds.
  *   `faults` has the ids that the cause names. `lostWrite` and `outdatedRead` are the first of each that the witness proves.
+ *   `violatedAt` is the instant at which an invariant was first false.
  * @typedef {{ name: string, zone: string | null, service: string | null, shard: number | null, calls: string | null }} Node
  * @typedef {{ id: string, kind: string, started: boolean, muted: boolean, isPermanent: boolean, hasWindow: boolean, from: number, to: number, isOpen: boolean, targets: number[],
  *   touched: number, touches: string, cuts: [number, number][], holds: [number, number][], hubs: number[] | null, settings: any }} Fault
@@ -73,7 +74,7 @@
  *   story_lines: { at: number, says: string, event: number | null }[],
  *   series: Series, moments: Moment[], requests: Requested[], sampled: Requested[], levels: Levels, values: Values | null,
  *   described: { services: Record<string, any>, clients: Record<string, any> }, eventsTotal: number, messagesTotal: number, tags: string[],
- *   differences: import('./contrast.js').Difference[], isVariant?: boolean, isAnswerComputed?: boolean, excerpt: { from: number, to: number } | null }} Run
+ *   differences: import('./contrast.js').Difference[], hasProcesses: boolean, isVariant?: boolean, isAnswerComputed?: boolean, excerpt: { from: number, to: number } | null }} Run
  *   `excerpt` is the time for which the page has messages and requests, if the run was too large to record them all.
  *   `isVariant` says that the scenario was changed after its title and its story were written.
  *   `isAnswerComputed` says that it has replaced the written answer by the outcome of the run.

@@ -25,13 +25,13 @@ export function stepByKeys(bus, turn) {
 }
 
 /**
- * Whether the steps show more than the cause at the head of the page: an election, an overload over time, or how the copies of damaged
- * data differ.
+ * Whether the steps show more than the cause at the head of the page: an election, an overload over time, the lines of real servers,
+ * or how the copies of damaged data differ.
  * @param {import('./model.js').Run} run
  */
 function addsToCause(run) {
     const [check] = refutedChecks(run);
-    if (!check?.reasons.length) return true;
+    if (!check?.reasons.length || run.hasProcesses) return true;
 
     const states = run.moments.slice(0, -1).map(({ at, replicas }) => replicas.map(([node]) => ({ node, ...conditionOf(run, node, at) })));
     const leaders = new Set(states.map((all) => all.flatMap(({ node, leads }) => (leads ? [node] : [])).join()).filter(Boolean));

@@ -31,6 +31,7 @@ mod old_answers;
 mod operations;
 mod origin;
 mod overload;
+mod programs;
 mod repeated_writes;
 mod repetitions;
 mod replica_lag;

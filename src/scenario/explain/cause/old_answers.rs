@@ -13,6 +13,7 @@ use crate::explain::facts::names::Owner;
 use crate::explain::facts::nodes::Moment;
 use crate::explain::facts::reads::{ReadCause, SourceRole};
 use crate::explain::facts::requests::Attempt;
+use crate::model::routes::keeps_messages;
 
 /// Why a cache still had an old value.
 pub(crate) enum OldEntry<'a> {
@@ -98,6 +99,41 @@ impl<'a> Explainer<'a> {
         Some(OldEntry::Refilled { invalidated, filled, source: self.source_of_answer(read, key) })
     }
 
+    /// Returns the queue on the way to a store that had taken the write with this root when its client got the answer.
+    fn acknowledging_queue(&self, root: usize, store: usize) -> Option<Owner> {
+        let (scenario, spans) = (self.run.scenario, self.trees.all());
+        let is_queue =
+            |it: usize| keeps_messages(&*scenario.services[it].what) && scenario.routes.leads_to(it, store);
+        let serve = self.subtree(root).into_iter().map(|(index, _)| &spans[index]).find(|span| {
+            (span.kind, span.outcome) == (SpanKind::Serve, SpanOutcome::Done)
+                && span.end <= spans[root].end
+                && self.service(span.node).is_some_and(is_queue)
+        })?;
+        Some(self.owner(serve.node))
+    }
+
+    /// Finds that the last change before a read came from a queue, and was acknowledged before the `stored` write began.
+    fn reverted_by_queue(&self, read: &RequestSpan, stored: &RequestSpan, write: &Operation) -> Option<SourceRole> {
+        let (spans, key) = (self.trees.all(), write.request.key()?);
+        let is_change = |&index: &usize| {
+            let (span, summary) = (&spans[index], self.trees.summary(index));
+            (span.kind, span.outcome, span.node) == (SpanKind::Serve, SpanOutcome::Done, read.node)
+                && (summary.is_change, summary.key) == (true, Some(key))
+                && span.end <= read.end
+        };
+        let last = (0..spans.len()).filter(is_change).max_by_key(|&index| spans[index].end)?;
+
+        // An older element does not remove a newer one from a log or a set.
+        let older = self.root_of(last);
+        let is_older = spans[older].end <= write.invoked && matches!(write.request, Request::Write { .. });
+        if !is_older || spans[last].end < stored.end {
+            return None;
+        }
+
+        let queue = self.acknowledging_queue(older, self.service(read.node)?)?;
+        Some(SourceRole::Reverted { stored: stored.end, reverted: spans[last].end, queue })
+    }
+
     /// Returns the epoch that a node led at an instant, and since when.
     pub(crate) fn leadership(&self, node: NodeId, at: Time) -> Option<(u64, Time)> {
         let mut led = self.simulation.roles().iter().filter(|taken| (taken.node, taken.role) == (node, LEADER));
@@ -148,11 +184,14 @@ impl Diagnosis<'_, '_> {
 
         let stored = explainer.acknowledgement(root, store, key).map(|it| &explainer.trees.all()[it]);
         let (role, reason) = match stored.filter(|stored| stored.end <= read.start) {
-            Some(stored) => self.role_of_source(read, stored, write)?,
+            Some(stored) => match explainer.reverted_by_queue(read, stored, write) {
+                Some(role) => (role, Chain::default()),
+                None => self.role_of_source(read, stored, write)?,
+            },
             None => {
                 let reason =
                     self.late_write(root, Some(store), read.start).or_else(|| self.other_stores(root, store, key));
-                (SourceRole::Unwritten, reason.into())
+                (SourceRole::Unwritten { queue: explainer.acknowledging_queue(root, store) }, reason.into())
             }
         };
         Some(Chain::from(ReadCause::Source(explainer.node_name(read.node), role)).then(reason))

@@ -40,8 +40,13 @@ pub(crate) fn own_causes(
 
         // If clocks have put an older write first, a later crash is not to blame.
         let diagnosis = diagnosis.filter(|_| loss.is_some() || inversions.is_none());
-        let behind = diagnosis
-            .and_then(|it| it.of_loss(history, (&history.operations[*write], store), loss.as_ref(), *lost_by));
+        let write = &history.operations[*write];
+        let behind = diagnosis.and_then(|it| it.of_loss(history, (write, store), loss.as_ref(), *lost_by));
+        let behind =
+            match diagnosis.and_then(|it| it.explainer.acknowledged_in_minority(history, (write, store?), finding)) {
+                Some(cut_off) => Some(cut_off.then(behind)),
+                None => behind,
+            };
         (loss.is_some() || behind.is_some()).then_some(Cause::LostWrite { explanation, loss, behind: behind.into() })
     });
 

@@ -48,7 +48,9 @@ impl Diagnosis<'_, '_> {
                 self.doubled_write(self.explainer.root_of_operation(history, witness(0)?)?)
             }
             Expectation::MutualExclusion if finding.witness.anomaly.as_deref() == Some("two holders") => {
-                self.second_holder(service, witness(0)?, witness(1)?)
+                let (first, second) = (witness(0)?, witness(1)?);
+                self.second_holder(service, first, second)
+                    .or_else(|| self.explainer.second_grant(history, [first, second], service.place()))
             }
             Expectation::Convergence => self.divergence(service),
             Expectation::InRole(limit) => self.shared_role(service.place(), limit),

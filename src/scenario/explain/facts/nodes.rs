@@ -8,6 +8,15 @@ use super::names::{Faults, NodeName, Nodes, Owner};
 pub(crate) enum NodeCause {
     Hindered(Moment, Hindrance),
     WrongClock(NodeName, Faults),
+    /// The wall clock of a node moved ahead by `nanos` between two grants of a lock, or back if that is negative.
+    ClockJumped {
+        node: NodeName,
+        at: Time,
+        nanos: i64,
+        faults: Faults,
+    },
+    /// The replicas that granted a lock to two holders, each with the time of its grant.
+    GrantedTwice([(NodeName, Time); 2]),
     Restarted(NodeName, Faults),
     /// The cores of a replica were busy for this percentage of the time.
     BusyReplica(NodeName, u64),

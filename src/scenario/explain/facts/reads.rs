@@ -40,8 +40,16 @@ pub(crate) enum ReadCause {
 #[derive(Clone, Debug)]
 pub(crate) enum SourceRole {
     Cache,
-    /// No replica of the source's store had acknowledged the write.
-    Unwritten,
+    /// No replica of the source's store had acknowledged the write. A queue in front of the store may have done so.
+    Unwritten {
+        queue: Option<Owner>,
+    },
+    /// The store had applied the write, and then an older one that this queue had acknowledged before it.
+    Reverted {
+        stored: Time,
+        reverted: Time,
+        queue: Owner,
+    },
     DeposedLeader {
         epoch: u64,
         leader: NodeName,

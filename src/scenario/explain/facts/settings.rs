@@ -452,7 +452,10 @@ impl Settings {
                     SourceRole::DeposedLeader { .. } => self.cause(Of(service), &[S::Reads, S::Fence]),
                     SourceRole::NewLeader { .. } => self.cause(Of(service), &[S::WaitFor]),
                     SourceRole::Follower(_) => self.cause(Anywhere, &[S::Reads]),
-                    SourceRole::Unwritten | SourceRole::Writer | SourceRole::PeerOf(_) => {}
+                    SourceRole::Unwritten { .. }
+                    | SourceRole::Reverted { .. }
+                    | SourceRole::Writer
+                    | SourceRole::PeerOf(_) => {}
                 }
             }
             ReadCause::Refilled { .. } => self.cause(Anywhere, &[S::Leases]),

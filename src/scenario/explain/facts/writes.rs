@@ -3,7 +3,7 @@
 use partita_host::CallId;
 use partita_kernel::{Span, Time};
 
-use super::names::{Faults, NodeName, Owner};
+use super::names::{Faults, NodeName, Nodes, Owner};
 
 /// Writes are given by the ids of their operations.
 #[derive(Clone, Debug)]
@@ -13,6 +13,20 @@ pub(crate) enum WriteCause {
         at: Time,
         faults: Faults,
     },
+    /// The replica that acknowledged the write could reach no majority at that time.
+    AcknowledgedWhileCutOff {
+        node: NodeName,
+        at: Time,
+        peers: Nodes,
+        faults: Faults,
+    },
+    /// The number of lost writes to which the preceding cause applies, and the number of all.
+    LostAlike {
+        alike: usize,
+        lost: usize,
+    },
+    /// The replica that answered the last read with the lost write, and the time of that answer.
+    LastSeen(NodeName, Time),
     /// A handler was killed while it still owed compensations.
     SagaKilled {
         node: NodeName,

@@ -1,6 +1,7 @@
 //! The sentences on lagging replicas, stopped workers and the holders of locks.
 
 use partita_check::finding::{Text, text};
+use partita_kernel::Span;
 
 use super::names::{LISTED, fault_clause, percent, rounded, rounded_instant, was};
 use crate::explain::facts::nodes::{Hindrance, Impairment, Moment, NodeCause, PeerDelay};
@@ -9,6 +10,17 @@ pub(super) fn sentences(cause: &NodeCause) -> Text {
     match cause {
         NodeCause::Hindered(moment, hindrance) => text!("{}, {}.", when(*moment), impairment(hindrance)),
         NodeCause::WrongClock(node, faults) => text!("The clock of {} was wrong due to {}.", node, faults),
+        NodeCause::ClockJumped { node, at, nanos, faults } => text!(
+            "In between, at {}, the wall clock of {} jumped {} {} due to {}.",
+            at,
+            node,
+            Span::from_nanos(nanos.unsigned_abs()),
+            if *nanos < 0 { "back" } else { "ahead" },
+            faults
+        ),
+        NodeCause::GrantedTwice([(first, granted), (second, regranted)]) => {
+            text!("The lock was granted by {} at {}, and again by {} at {}.", first, granted, second, regranted)
+        }
         NodeCause::Restarted(node, faults) => text!("{} had been killed by {}.", node, faults),
         NodeCause::BusyReplica(replica, busy) => {
             text!("{} could not keep up: its cores were busy {} of the time.", replica, percent(*busy))

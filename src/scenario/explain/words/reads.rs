@@ -34,7 +34,14 @@ pub(super) fn sentences(cause: &ReadCause) -> Text {
 fn source(node: &NodeName, role: &SourceRole) -> Text {
     match role {
         SourceRole::Cache => text!("the memory of {}", node),
-        SourceRole::Unwritten => text!("{}, which had not acknowledged that write by then", node.group),
+        SourceRole::Unwritten { .. } => text!("{}, which had not acknowledged that write by then", node.group),
+        SourceRole::Reverted { stored, reverted, queue } => text!(
+            "{}, which had stored that write at {}, but got an older one from the workers of {} at {}",
+            node.group,
+            stored,
+            queue,
+            reverted
+        ),
         SourceRole::DeposedLeader { epoch, leader, later_epoch } => text!(
             "{}, which still acted as the leader of epoch {}, while {} led epoch {}",
             node,

@@ -247,6 +247,7 @@ fn of_node(cause: &NodeCause) -> Option<CauseSite> {
             },
         ),
         NodeCause::WrongClock(node, _) => (node, "wrong clock"),
+        NodeCause::ClockJumped { node, .. } => (node, "clock jumped"),
         NodeCause::Restarted(node, _) => (node, "restart"),
         NodeCause::BusyReplica(node, _) | NodeCause::UnappliedWrites { replica: node, .. } => (node, "falls behind"),
         NodeCause::WaitsForPeers { node, .. } => (node, "waits for its peers"),
@@ -254,7 +255,7 @@ fn of_node(cause: &NodeCause) -> Option<CauseSite> {
         NodeCause::LeaseExpired(node) => (node, "lease runs out"),
         NodeCause::HolderKilled { holder, .. } => (holder, "dies with the lock"),
         NodeCause::SharedLock(service, _) => return Some(at(&service.0, "one lock for all")),
-        NodeCause::RemovedSafeguards(..) => return None,
+        NodeCause::GrantedTwice(_) | NodeCause::RemovedSafeguards(..) => return None,
     };
 
     let is_transient =
@@ -276,6 +277,7 @@ fn of_read(cause: &ReadCause) -> Option<CauseSite> {
 fn of_write(cause: &WriteCause) -> Option<CauseSite> {
     Some(match cause {
         WriteCause::KilledAfterAcknowledgement { node, .. } => at(&node.name, "crash loses writes"),
+        WriteCause::AcknowledgedWhileCutOff { node, .. } => at(&node.name, "acknowledged while cut off"),
         WriteCause::SagaKilled { node, .. } => at(&node.name, "crash forgets compensations"),
         WriteCause::Late(_, obstacle) => return of_obstacle(obstacle),
         WriteCause::Hedged(node) => at(&node.name, "hedges writes"),

@@ -14,6 +14,18 @@ pub(super) fn sentences(cause: &WriteCause) -> Text {
         WriteCause::KilledAfterAcknowledgement { node, at, faults } => {
             text!("{} had acknowledged the write at {}, and was then killed by {}.", node, at, faults)
         }
+        WriteCause::AcknowledgedWhileCutOff { node, at, peers, faults } => {
+            text!("{} acknowledged the write at {}, while it was cut off from {} by {}.", node, at, peers, faults)
+        }
+        WriteCause::LostAlike { alike, lost } if alike == lost => {
+            text!("That replica acknowledged all {} lost writes while it was cut off.", lost)
+        }
+        WriteCause::LostAlike { alike, lost } => {
+            text!("That replica acknowledged {} of the {} lost writes while it was cut off.", alike, lost)
+        }
+        WriteCause::LastSeen(node, at) => {
+            text!("A read still returned the write at {}, from {}, and none did after that.", at, node)
+        }
         WriteCause::SagaKilled { node, faults } => {
             text!(
                 "{} was killed by {} before it had finished the saga, and a crash forgets compensations.",

@@ -5,7 +5,7 @@ import { prefersStillness } from '../plot.js';
 import { troubleAt } from './conditions.js';
 import { journeysOf, usualLatency } from './journeys.js';
 import { paceOf, paceOfJourney } from './pace.js';
-import { instantOfOnlyAnomaly, instantsOfFinding, mostTelling } from './still.js';
+import { instantOfViolation, instantsOfFinding, mostTelling } from './still.js';
 import { wrongAnswers } from './tally.js';
 
 /** @typedef {import('../model.js').Run} Run */
@@ -85,7 +85,7 @@ export class Clock extends EventTarget {
         if (!run || other) return null;
 
         const instants = instantsOfFinding(run);
-        return instantOfOnlyAnomaly(run) ?? (instants.length > 0 ? mostTelling([run], 0, instants) : null);
+        return instantOfViolation(run) ?? (instants.length > 0 ? mostTelling([run], 0, instants) : null);
     }
 
     /** Plays from here, or from the beginning if it has reached the limit. */
@@ -163,7 +163,7 @@ export class Clock extends EventTarget {
             return instants.length > 0 ? mostTelling(this.runs, fault.at, instants) : (fault.at + to) / 2;
         }
 
-        const proven = isLimited || this.runs.length > 1 ? null : instantOfOnlyAnomaly(this.runs[0]);
+        const proven = isLimited || this.runs.length > 1 ? null : instantOfViolation(this.runs[0]);
         if (proven !== null) return proven;
 
         // Trouble before the fault, such as a first election, is not what a whole run is about.

@@ -57,10 +57,26 @@ export function mostTelling(runs, from, instants) {
     return best[best.length >> 1];
 }
 
-/** Returns the end of the outdated read that refutes a run, unless other operations suffer too. The sampled instants would miss it. @param {Run} run */
-export function instantOfOnlyAnomaly(run) {
+/**
+ * Returns the instant at which the leading invariant became false, or the end of the outdated read that refutes a run, unless other
+ * operations suffer too. The sampled instants would miss both.
+ * @param {Run} run
+ */
+export function instantOfViolation(run) {
+    const violatedAt = refutedChecks(run)[0]?.violatedAt ?? null;
+    if (violatedAt !== null) return violatedAt;
+
     const outdated = run.checks.find(({ outdatedRead }) => outdatedRead)?.outdatedRead;
     return outdated && harmIn(run, 0, run.end) <= 1 ? run.operations.completed[outdated.read] : null;
+}
+
+/**
+ * Returns the end of the operations that show an anomaly, if the run has no sampled instants, as with real processes.
+ * @param {Run} run @param {import('../model.js').Check} check
+ */
+function endOfWitness(run, { operations }) {
+    if (run.levels.at.length > 0 || operations.length === 0) return [];
+    return [Math.max(...operations.map((i) => run.operations.completed[i]))];
 }
 
 /** Returns the instants at which the cause of a run's finding holds, as far as the finding tells. @param {Run} run */
@@ -83,7 +99,7 @@ export function instantsOfFinding(run) {
     // A single slow request is counted only at its end, when the last sighting of its cause has passed.
     const ofCounts = [sighted.filter((at) => showsHarm(at) && isFaulty(at)), sighted.filter(showsHarm), [...sampled, to].filter((at) => showsHarm(at) && (check.faults.length === 0 || isFaulty(at))), sighted];
     const ofOthers = [sighted.length > 1 ? sighted : [], sampled.filter(isFaulty), from > 0 ? sampled : []];
-    const chosen = (check.harm.length > 0 ? ofCounts : ofOthers).find(({ length }) => length > 0) ?? [];
+    const chosen = (check.harm.length > 0 ? ofCounts : ofOthers).find(({ length }) => length > 0) ?? endOfWitness(run, check);
 
     // A crash loses its writes at once, and fails requests only later. A still of the loss alone would look healthier than that of a
     // store that loses nothing.
