@@ -58,7 +58,7 @@ fn a_second_holder_of_a_lock_is_explained_by_the_fault_between_the_grants() {
     let step = r#"{"clock_step":{"where":["redis-0"],"by":"40s","at":"0s"}}"#;
     let wipe = r#"{"restart":{"where":["redis-0"],"at":"2s","after":"10ms","disk_keeps":"wiped"}}"#;
     let wiped = report(&format!("--set /faults=[{step},{wipe}]"));
-    assert!(wiped.contains("redis-0 had been killed by") && !wiped.contains("jumped"), "{wiped}");
+    assert!(wiped.contains("redis-0 had been killed by") && !wiped.contains("the wall clock"), "{wiped}");
 }
 
 #[test]

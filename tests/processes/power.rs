@@ -86,7 +86,7 @@ time.sleep(1.5)",
     }
     assert_has(
         &workspace.read("out/logs/node-0.log"),
-        &["undone writes to 2, 3, 4, 5 and", "undone the rename of next to 33, the removal of 33"],
+        &["undone unsynced writes to 2, 3, 4, 5 and", "undone the rename of next to 33, the removal of 33"],
     );
 }
 

@@ -62,7 +62,8 @@ export function resultSentence(check) {
     const requests = `the requests${subject ? ` of ${subject}` : ''}`;
     if (kind === 'availability') return `${measuredValue(check)} of ${requests} were answered${when}.`;
     // The name of an anomaly, such as `internal`, is no sentence by itself.
-    if (kind === 'isolation' && check.verdict.name === 'refuted') return `The transactions show the anomaly "${check.result}".`;
+    if (kind === 'isolation' && check.verdict.name === 'refuted')
+        return `The transactions show the anomaly "${check.result}".`;
     if (check.inTime && check.limit)
         return `${shareInTime(check)} of ${requests} were answered within ${amountText(check.limit)}${when}.`;
     // The checks that count say what they count, except for the length of a queue.
