@@ -60,25 +60,7 @@ fn an_inconclusive_second_review_confirms_no_pass() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn stale_reads_behind_a_queue_are_blamed_on_the_queue() {
-    let by_request = json!({ "reads": [{ "call": "store" }], "writes": [{ "call": "inbox" }] });
-    let file = json!({
-        "version": 1, "title": "A queue", "warm_up": "1s", "duration": "10s", "network": { "latency": "1ms" },
-        "services": {
-            "store": { "single": {} },
-            "inbox": { "queue": { "visibility_timeout": "5s" } },
-            "worker": { "handler": {
-                "from": { "queue": "inbox", "at_once": 4 },
-                "steps": [{ "call": "store", "guards": [{ "retry": {} }, { "timeout": "500ms" }] }],
-            } },
-            "api": { "handler": { "steps": [{ "by_request": by_request }] } },
-        },
-        "clients": { "users": {
-            "calls": "api", "arrivals": { "constant": "20/s" }, "operations": { "read": 4, "write": 1 },
-            "keys": { "uniform": { "count": 5 } },
-        } },
-        "hypothesis": { "always": ["stale_reads"] },
-    });
-    let mut result = repair_file(&file, u64::MAX, DEFAULT_EVENTS);
+    let mut result = repair_file(&support::json_of("tests/explore/repairs/queue.json"), u64::MAX, DEFAULT_EVENTS);
 
     let document = labelled_repair_document(&result, "a");
     assert!(document["decisions"].to_string().contains(r#"The stale reads come from \"inbox\""#), "{document:#}");
@@ -87,8 +69,7 @@ fn stale_reads_behind_a_queue_are_blamed_on_the_queue() {
     // If all findings stay open, the playground names those that it lists, and no merged one.
     let findings: Vec<_> = result.after.open_findings().map(|it| (it.id.clone(), it.merged_into.is_none())).collect();
     assert!(findings.iter().any(|(_, is_listed)| !is_listed));
-    result.open =
-        findings.iter().map(|(id, _)| OpenFinding { id: id.clone(), obvious: Vec::new(), tried: 0 }).collect();
+    result.open = findings.iter().map(|it| OpenFinding { id: it.0.clone(), obvious: vec![], tried: 0 }).collect();
     let remarks = labelled_repair_document(&result, "a")["remarks"].to_string();
     for (id, is_listed) in findings {
         assert_eq!(remarks.contains(&format!("`{id}`")), is_listed, "{id} in {remarks}");

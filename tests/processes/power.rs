@@ -128,7 +128,9 @@ fn redis_loses_writes_only_if_it_syncs_once_a_second() {
 
     let everysec = r#"run fsync.json --set /services/store/process/settings/APPENDFSYNC="everysec""#;
     workspace.run(&format!(r#"{everysec} --set /faults/0/crash/disk_keeps="everything""#), 0);
-    assert_has(&workspace.run(everysec, 1)[0], &["refuted  lost_writes"]);
+    let [report, _] = workspace.run(everysec, 1);
+    assert_has(&report, &["refuted  lost_writes", "store-0 notes: the loss of power has undone unsynced writes"]);
+    assert!(!report.contains("cut off"), "{report}");
 }
 
 /// MariaDB would otherwise map its log into memory, where it survives any crash.

@@ -1,38 +1,23 @@
 //! The sentences on wrong data say what is true of the kind of object, and of what the clients tried.
 
-use partita::scenario::RunOptions;
 use partita_report::{Side, page_document};
-use serde_json::{Value as Json, json};
+use serde_json::json;
 
-use crate::support::{self, Folder, assert_says, on_one_line};
+use crate::support::{self, Folder, assert_says, json_of, on_one_line};
 
-/// Alice makes a change at 2 s, and Bob reads a key at 4 s. From 1 s on, Bob and his replica are cut off.
-fn behind_a_wall(store: Json, (operation, change): (&str, Json), read_key: u64) -> Json {
-    let client = |replica: &str, entry: Json| json!({ "calls": "db", "prefer": replica, "timeout": "1s", "guards": [], "operations": { "script": [entry] } });
-    json!({
-        "version": 1, "title": "A wall", "duration": "6s", "network": { "latency": "1ms" },
-        "services": { "db": store },
-        "clients": {
-            "alice": client("db-0", json!({ "number": 0, "at": "2s", operation: change })),
-            "bob": client("db-2", json!({ "number": 0, "at": "4s", "read": { "key": read_key } })),
-        },
-        "faults": [{ "partition": { "groups": [["db-2", "bob"], "rest"], "at": "1s", "for": "5s" } }],
-        "hypothesis": { "always": ["stale_reads"] },
-    })
-}
-
-fn write() -> (&'static str, Json) {
-    ("write", json!({ "key": 0, "value": 7 }))
-}
+const WALL: &str = "tests/reports/wrong_data/wall.json";
 
 #[test]
 fn a_stale_list_lacks_an_element_and_a_stale_register_is_overwritten() {
-    let append = ("append", json!({ "key": 0, "element": 7 }));
-    for (change, true_words, false_words) in [(append, "lacks 7", "overwritten"), (write(), "overwritten", "lacks")] {
-        let mut file = behind_a_wall(json!({ "primary_replica": { "replicas": 3 } }), change, 0);
+    let append = json!({ "number": 0, "at": "2s", "append": { "key": 0, "element": 7 } });
+    let write = json!({ "number": 0, "at": "2s", "write": { "key": 0, "value": 7 } });
+    for (change, true_words, false_words) in [(append, "lacks 7", "overwritten"), (write, "overwritten", "lacks")] {
+        let mut file = json_of(WALL);
+        file["services"]["db"] = json!({ "primary_replica": { "replicas": 3 } });
+        file["clients"]["alice"]["operations"]["script"][0] = change;
         file["clients"]["bob"]["reads"] = json!("replicas");
         let scenario = support::read(&file);
-        let run = scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run");
+        let run = support::run_traced(&scenario, 1);
 
         let page = page_document(&[Side { name: "a", scenario: &scenario, run: &run }]);
         let steps = page["runs"][0]["moments"].as_array().expect("steps");
@@ -47,7 +32,8 @@ fn a_stale_list_lacks_an_element_and_a_stale_register_is_overwritten() {
 #[test]
 fn clients_are_told_to_read_the_written_keys_only_if_they_did_not_try() {
     for (read_key, has_tried) in [(0, true), (1, false)] {
-        let file = behind_a_wall(json!({ "raft": { "replicas": 3 } }), write(), read_key);
+        let mut file = json_of(WALL);
+        file["clients"]["bob"]["operations"]["script"][0]["read"]["key"] = json!(read_key);
         let explanation = &support::run_file(&file, 1).checks[0].explanation;
         assert_eq!(explanation.contains("failed or timed out"), has_tried, "{explanation}");
         assert_eq!(explanation.contains("Let clients read"), !has_tried, "{explanation}");

@@ -42,11 +42,9 @@ pub(crate) fn own_causes(
         let diagnosis = diagnosis.filter(|_| loss.is_some() || inversions.is_none());
         let write = &history.operations[*write];
         let behind = diagnosis.and_then(|it| it.of_loss(history, (write, store), loss.as_ref(), *lost_by));
-        let behind =
-            match diagnosis.and_then(|it| it.explainer.acknowledged_in_minority(history, (write, store?), finding)) {
-                Some(cut_off) => Some(cut_off.then(behind)),
-                None => behind,
-            };
+        let cut_off =
+            diagnosis.and_then(|it| it.explainer.acknowledged_in_minority(history, (write, store?), finding));
+        let behind = if cut_off.is_some() { Some(Chain::from(cut_off).then(behind)) } else { behind };
         (loss.is_some() || behind.is_some()).then_some(Cause::LostWrite { explanation, loss, behind: behind.into() })
     });
 

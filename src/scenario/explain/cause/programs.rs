@@ -3,15 +3,15 @@
 
 use partita_check::finding::{Finding, HarmKind};
 use partita_fault::{Effect, FaultReport, NodeEffect};
-use partita_host::{NodeId, Request, RequestSpan, SpanKind, SpanOutcome, Value};
+use partita_host::{NodeId, Request, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::Time;
-use partita_load::{History, Operation, Outcome};
+use partita_load::{History, Operation};
 
 use super::explainer::Explainer;
 use super::faults::{fault_names, hits};
 use crate::explain::facts::chain::Chain;
 use crate::explain::facts::names::Nodes;
-use crate::explain::facts::nodes::{Hindrance, Impairment, Moment, NodeCause};
+use crate::explain::facts::nodes::{Hindrance, Impairment, NodeCause};
 use crate::explain::facts::writes::WriteCause;
 
 impl<'a> Explainer<'a> {
@@ -67,15 +67,10 @@ impl<'a> Explainer<'a> {
         let answers =
             lost.iter().filter_map(|it| self.answer_of_program(of_run, &of_run.operations[it.operation?], store));
         let alike = answers.filter(|it| it.node == serve.node && is_in_minority(it)).count();
-        let others = (alike > 1).then_some(WriteCause::LostAlike { alike, lost: lost.len() });
-
-        let last_read = history.operations.iter().filter(|read| shows(read, write)).max_by_key(|read| read.completed);
-        let last_seen = last_read.and_then(|read| self.answer_of_program(history, read, store));
-        let last_seen = last_seen.map(|it| WriteCause::LastSeen(self.node_name(it.node), it.end));
-        Some(Chain::from(cut_off).then(others).then(last_seen))
+        Some(Chain::from(cut_off).then((alike > 1).then_some(WriteCause::LostAlike { alike, lost: lost.len() })))
     }
 
-    /// Finds the replicas that granted a lock to two holders, and the faults that hit them between the grants.
+    /// Finds the replicas that granted a lock to two holders, and the jump of a clock or the crash between the grants.
     pub(super) fn second_grant(&self, history: &History, acquires: [&Operation; 2], locks: usize) -> Option<Chain> {
         let [first, second] = acquires.map(|acquire| self.answer_of_program(history, acquire, locks));
         let (first, second) = (first?, second?);
@@ -84,9 +79,7 @@ impl<'a> Explainer<'a> {
         let grants = NodeCause::GrantedTwice([first, second].map(|it| (self.node_name(it.node), it.end)));
         let jump = self.suspects.iter().find_map(|fault| self.clock_jump(fault, second.node, between));
         let kill = self.killers(first.node, between).map(|it| NodeCause::Restarted(self.node_name(first.node), it));
-        let cut = self.hindrance(first.node, Some(second.node), (second.start, second.end));
-        let cut = cut.filter(|it| it.impairment == Impairment::CutOff).map(|it| it.at(Moment::Same));
-        Some(Chain::from(grants).then(cut).then(jump).then(kill))
+        Some(Chain::from(grants).then(jump).then(kill))
     }
 
     /// Finds that a fault has moved the wall clock of a node in an interval. The end of an offset moves the clock back.
@@ -106,17 +99,4 @@ impl<'a> Explainer<'a> {
         let (at, nanos) = jumps.into_iter().find(|(at, _)| at.is_some_and(|at| (from..=to).contains(&at)))?;
         Some(NodeCause::ClockJumped { node: self.node_name(node), at: at?, nanos, faults: fault_names(&[fault]) })
     }
-}
-
-/// Whether an operation is a read that returned the value or the element of a write.
-fn shows(read: &Operation, write: &Operation) -> bool {
-    let (true, Outcome::Ok(found)) = (read.request.is_read(), &read.outcome) else { return false };
-    let has_effect = match (&write.request, found) {
-        (Request::Append { element, .. } | Request::Insert { element, .. }, Value::List(all)) => {
-            all.contains(element)
-        }
-        (Request::Write { value, .. } | Request::CompareAndSet { new: value, .. }, _) => value == found,
-        _ => false,
-    };
-    has_effect && read.request.key() == write.request.key() && read.completed >= write.invoked
 }

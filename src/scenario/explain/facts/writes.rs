@@ -25,8 +25,6 @@ pub(crate) enum WriteCause {
         alike: usize,
         lost: usize,
     },
-    /// The replica that answered the last read with the lost write, and the time of that answer.
-    LastSeen(NodeName, Time),
     /// A handler was killed while it still owed compensations.
     SagaKilled {
         node: NodeName,

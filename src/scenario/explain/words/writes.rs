@@ -17,14 +17,8 @@ pub(super) fn sentences(cause: &WriteCause) -> Text {
         WriteCause::AcknowledgedWhileCutOff { node, at, peers, faults } => {
             text!("{} acknowledged the write at {}, while it was cut off from {} by {}.", node, at, peers, faults)
         }
-        WriteCause::LostAlike { alike, lost } if alike == lost => {
-            text!("That replica acknowledged all {} lost writes while it was cut off.", lost)
-        }
         WriteCause::LostAlike { alike, lost } => {
             text!("That replica acknowledged {} of the {} lost writes while it was cut off.", alike, lost)
-        }
-        WriteCause::LastSeen(node, at) => {
-            text!("A read still returned the write at {}, from {}, and none did after that.", at, node)
         }
         WriteCause::SagaKilled { node, faults } => {
             text!(
