@@ -20,14 +20,19 @@ use super::texts::{listed, unrunnable};
 /// The confidence of intervals.
 const CONFIDENCE: f64 = 0.95;
 
-/// Reads a scenario without running it, and returns its text, warnings and controls.
+/// Reads a scenario without running it, and returns its text, seed, warnings and controls.
 pub(super) fn read(registry: &Registry, written: &EditorText) -> Result<Value, Problems> {
     written.scenario(registry).map(|(document, scenario)| told(&document, &scenario))
 }
 
 fn told(document: &Document, scenario: &Scenario) -> Value {
     let controls: Vec<_> = scenario.controls.iter().map(control).collect();
-    json!({ "text": document.source().text, "warnings": listed(&scenario.warnings), "controls": controls })
+    json!({
+        "text": document.source().text,
+        "seed": scenario.seed.to_string(),
+        "warnings": listed(&scenario.warnings),
+        "controls": controls,
+    })
 }
 
 /// A control with the changes that bring each of its settings.

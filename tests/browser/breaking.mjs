@@ -39,7 +39,7 @@ const seek = (page) =>
 
 /** Presses a button of the panel in place of the previous fault, and returns the messages between two nodes and what the nodes did. */
 async function press(page, label, node, peer) {
-    await page.evaluate(() => (window.playground.held = window.playground.came));
+    await page.evaluate(() => window.playground.write(window.playground.came.text));
     await seek(page);
     await page.getByLabel('What to break').selectOption(node);
     if (peer) await page.getByLabel('The other end of the link').selectOption(peer);

@@ -199,7 +199,7 @@ export const editor = {
         assert.equal(await text(page), PARTED);
         await page.evaluate(() => window.partita.editor.redo());
         assert.equal(await text(page), next);
-        await page.waitForFunction((next) => window.told.length === 1 && window.told[0] === next, next);
+        assert.deepEqual(await page.evaluate(() => window.told), [PARTED, next]);
     },
 
     async 'problems are underlined where they are, listed, and a key away'({ page }) {

@@ -7,8 +7,8 @@ import { runTests } from './suite.mjs';
 export async function settled(page) {
     await page.waitForFunction(() => window.playground && !window.playground.busy);
     return page.evaluate(() => {
-        const { held, verdict, failure, problems, past } = window.playground;
-        return { text: held.text, seed: held.seed, verdict, failure, problems, steps: past.length };
+        const { held, seed, verdict, failure, problems, history } = window.playground;
+        return { text: held.text, seed, verdict, failure, problems, steps: history.past.length };
     });
 }
 

@@ -253,7 +253,7 @@ export function addGuard(system, guarded, kind) {
 /** @param {System} system @param {Guard} guard @returns {Act} */
 export function removeGuard({ file }, { at }) {
     const guarded = at.replace(/\/\d+$/, '');
-    const isLast = valueAt(file, guarded).length === 1;
+    const isLast = valueAt(file, guarded)?.length === 1;
     return { changes: [{ at: isLast ? guarded : at }] };
 }
 

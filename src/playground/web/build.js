@@ -10,7 +10,7 @@ import { Hand } from './hand.js';
 import { Schema } from './schema.js';
 import { Sketch } from './sketch.js';
 
-/** Does something to the system as it is then. @typedef {(act: (system: import('./system.js').System) => import('./acts.js').Act) => void} Do */
+/** Does something to the system as it is then. @typedef {(deed: import('./hand.js').Deed) => void} Do */
 
 /** @param {import('./desk.js').Desk} desk */
 export function build(desk) {
@@ -33,8 +33,9 @@ export function build(desk) {
 
     /** @type {Do} */
     const act = async (wanted) => {
-        const done = await hand.do(wanted);
-        if (done?.chosen) choose(done.chosen);
+        const next = await hand.do(wanted);
+        await desk.applied();
+        if (next) choose(next);
     };
 
     /** @param {string} at @param {string} [guard] the one that was pointed at */
@@ -87,7 +88,7 @@ export function build(desk) {
         const wrong = desk.failure || unread || (hand.isWrong ? hand.says : '');
         const { run } = desk;
         // What came of the changes; a question that came with the file stays open.
-        const came = run && !run.question ? bar.outcomeOf(run) : null;
+        const came = run && !run.question && !desk.isOutdated ? bar.outcomeOf(run) : null;
         says.replaceChildren(...(wrong ? [element('span', { class: 'wrong' }, ...withCode(wrong))] : [...withCode(hand.says && `${hand.says} `), came ? element('span', { class: `came ${came.verdict}` }, ...withCode(came.says)) : '']));
     }
 
@@ -96,14 +97,14 @@ export function build(desk) {
         tell();
     });
     // A new run changes only the picture: a form that is being filled in stays.
-    desk.on(['page'], () => {
-        if (place.hidden || !hand.system) return;
+    desk.on(['page', 'text'], () => {
+        if (place.hidden || !hand.system || sketch.isUpToDate) return;
         const at = paper.contains(document.activeElement) ? document.activeElement?.getAttribute('data-at') : null;
         sketch.draw(hand.system, chosen, known);
         if (at) /** @type {SVGElement | null} */ (paper.querySelector(`[data-at="${CSS.escape(at)}"]`))?.focus({ preventScroll: true });
     });
     hand.addEventListener('says', tell);
-    desk.on(['problems', 'page'], tell);
+    desk.on(['text', 'page'], tell);
     place.addEventListener('shown', draw);
     place.addEventListener('keydown', (event) => {
         const at = event.target instanceof Element ? event.target.closest('[data-at]')?.getAttribute('data-at') : null;

@@ -9,7 +9,11 @@ import { element } from '../../report/page/web/bus.js';
 export function controls(desk, only) {
     const place = element('div', { class: 'controls' });
     let shown = '';
+    // A control shows the user's choice at once, even one that is refused or undone before the next drawing.
+    place.addEventListener('change', () => (shown = ''));
     const draw = () => {
+        if (!desk.currentReading && desk.reading) return;
+
         // What is held by a hand is not taken from it.
         const offered = desk.controls.filter(({ name }) => only?.().includes(name) ?? true);
         const now = JSON.stringify(offered);
@@ -34,14 +38,14 @@ async function showWaiting(button, run) {
 /** @param {import('./desk.js').Desk} desk @param {Control} control */
 function drawn(desk, control) {
     const { name, kind, states, now } = control;
-    const set = (/** @type {number} */ state) => desk.change(states[state].changes);
+    const set = (/** @type {number} */ state) => desk.setControls({ [name]: states[state].label });
     const key = (/** @type {number} */ state) => `${name}:${state}`;
     if (kind === 'switch') {
         const box = element('input', { type: 'checkbox', role: 'switch', checked: now === 1, 'data-control': key(0), onchange: (/** @type {Event} */ { target }) => set(Number(/** @type {HTMLInputElement} */ (target).checked)) });
         return element('label', { class: 'control' }, element('span', { class: 'name' }, name), box);
     }
     if (kind === 'choice') {
-        const choice = (/** @type {import('./desk.js').State} */ { label }, /** @type {number} */ state) =>
+        const choice = (/** @type {import('./desk.js').Setting} */ { label }, /** @type {number} */ state) =>
             element('button', { 'aria-pressed': String(state === now), 'data-control': key(state), onclick: () => showWaiting(buttons[state], set(state)) }, label);
         /** @type {HTMLElement[]} */
         const buttons = states.map(choice);

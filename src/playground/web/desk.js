@@ -1,42 +1,54 @@
 // @ts-check
-// What lies on the desk: a scenario, its changes, and the page of its last run. Its panels hear of changes.
+// The desk: it takes the user's actions to the state in `state.js`, has that state read and run, and shows the page of the run.
 
-import { element } from '../../report/page/web/bus.js';
-import { summaryOf } from '../../report/page/web/contrast.js';
 import { readDocument } from '../../report/page/web/model.js';
 import { outcome } from '../../report/page/web/outcome.js';
-import { Page } from '../../report/page/web/page.js';
-import { beforeOutcome } from '../../report/page/web/picture/clock.js';
 import { challengeOf } from './challenges/list.js';
+import { showNoRun, showRuns } from './display.js';
+import { dockSummary } from './effect.js';
 import { Stopped } from './engine.js';
-import { clockOf } from './faults.js';
-import { LESSON_PARAMETER, addressOf } from './share.js';
+import { addressOf, LESSON_PARAMETER } from './share.js';
+import { failureOf, hasSameRuns, isSameScenario, StateHistory, stateOf, withText } from './state.js';
+import { seedIn } from './syntax.js';
 
 /**
+ * @typedef {import('./state.js').Held} Held
+ * @typedef {import('./state.js').State} State
+ * @typedef {import('../../report/page/web/model.js').Run} Run
+ *
  * A change of the file: a value at a JSON Pointer, or without one the place taken out.
  * @typedef {{ at: string, value?: any }} Change
  *
- * A problem with its place in the text.
- * @typedef {{ from: number, to: number, line: number, at: string, says: string, label: string | null, help: string | null }} Problem
+ * @typedef {import('./problems.js').Problem} Problem
  *
- * A scenario as it lies here.
- * @typedef {{ name: string, text: string, seed: string }} Held
- *
- * What is run: a scenario with changes, without a text the bundled one.
+ * A scenario as the engine takes it: with changes, and without a text the bundled one.
  * @typedef {{ name: string, text?: string, seed?: string, changes?: Change[] }} Side
  *
- * The time of a deed, in nanoseconds.
+ * The time of a fault that was added, in nanoseconds.
  * @typedef {{ at: number, to: number }} Touched
  *
  * What a control can be set to.
- * @typedef {{ label: string, changes: Change[] }} State
- * @typedef {{ name: string, kind: 'choice' | 'switch' | 'range', states: State[], now: number }} Control
+ * @typedef {{ label: string, changes: Change[] }} Setting
+ * @typedef {{ name: string, kind: 'choice' | 'switch' | 'range', states: Setting[], now: number }} Control
+ *
+ * What the engine says about a text without running it. `seed` is that of the text.
+ * @typedef {{ text: string, seed: string, problems: Problem[], warnings: Problem[] }} Reading
  */
 
-/** As many steps can be undone. */
-const MOST_STEPS = 200;
+/** A typed text runs when the user has paused for this many milliseconds. */
+const TYPING_PAUSE = 300;
 
-/** Dispatches `text`, `page`, `busy` and `problems`; `opened` when it takes the screen for a scenario, and `hidden` when it gives it up. `build`, `review` and `why` ask for those panels, `start-review` asks for a review, `reviewed` follows one, and `undone` precedes the run of an earlier text. */
+/** Browsers limit how often the address may change, so it follows typing only once in this many milliseconds. */
+const ADDRESS_INTERVAL = 150;
+
+const NOTHING = { name: '', text: '', seed: '' };
+
+/**
+ * Dispatches `text` when panels should draw the state and its results, which is never while actions wait to be applied. `busy`
+ * follows any change, `page` a new run, and `failure` a message for the user. It dispatches `opened` when it takes the screen
+ * for a scenario, and `hidden` when it gives it up. `build`, `review`, `seeds` and `why` ask for those panels, `start-review`
+ * asks for a review, `reviewed` follows one, and `undone` follows an undo.
+ */
 export class Desk extends EventTarget {
     /**
      * @param {import('./engine.js').Engine} engine
@@ -48,45 +60,46 @@ export class Desk extends EventTarget {
         this.engine = engine;
         this.place = place;
         this.lead = lead;
-        /** @type {Held} */
-        this.held = { name: '', text: '', seed: '' };
-        /** The same as it came; without a text as long as it has not run. @type {Held} */
-        this.came = this.held;
-        /** Shown beside it. @type {Side | null} */
-        this.before = null;
-        /** The failure that the last hunt has found, and the text of its design. @type {{ failure: Held, design: string } | null} */
-        this.hunted = null;
-        /** The last review, and the text of its design. @type {{ review: import('./review/result.js').Review, design: string } | null} */
-        this.reviewed = null;
-        /** @type {Held[]} */
-        this.past = [];
-        /** @type {Held[]} */
-        this.future = [];
-        /** @type {Control[]} */
-        this.controls = [];
-        /** @type {Problem[]} */
-        this.problems = [];
-        /** @type {Problem[]} */
-        this.warnings = [];
-        /** What went wrong beside the file's own problems. */
-        this.failure = '';
-        this.verdict = '';
-        this.verdictCame = '';
-        this.isBundled = false;
-        this.digest = '';
-        /** The texts of the bundled scenarios that have run, by name. @type {Map<string, string>} */
+        /** Reads and edits texts beside the runs, so that neither a run nor Stop can cancel an action. */
+        this.reader = engine.queue();
+        /** @type {import('./engine.js').Engine | null} */
+        this.searcher = null;
+
+        this.history = this.newHistory(NOTHING);
+        /** The scenario as it came. @type {Held} */
+        this.came = NOTHING;
+        /** The texts of the bundled scenarios that were opened, by name. An unknown name has an empty one. @type {Map<string, string>} */
         this.originals = new Map();
-        /** The figures of the run before the last change, and of the current one. @type {import('../../report/page/web/contrast.js').Summary[]} */
-        this.summaries = [];
         /** The address of the lesson screen that led here, if one did. */
         this.lesson = '';
         /** False while the course has the screen and the address. */
         this.isShown = false;
-        this.busy = false;
-        /** The changes whose run has not ended, and the file to which they apply. @type {{ before: Held, changes: Change[] } | null} */
-        this.pending = null;
-        /** @type {Page | null} */
+
+        /** @type {Reading | null} */
+        this.reading = null;
+        /** The controls of the last text that had no problem. @type {Control[]} */
+        this.controls = [];
+        /** The run on the page, with its state. @type {{ state: State, verdict: string, digest: string } | null} */
+        this.result = null;
+        /** @type {import('../../report/page/web/page.js').Page | null} */
         this.page = null;
+        /** The figures of the run before the last change, and of the current one. @type {import('../../report/page/web/contrast.js').Summary[]} */
+        this.summaries = [];
+        /** The last review, and its design. @type {{ review: import('./review/result.js').Review, of: Held } | null} */
+        this.reviewed = null;
+        /** What went wrong since the last action, beside the file's own problems. */
+        this.failure = '';
+
+        /** The state whose run was last started. @type {State | null} */
+        this.started = null;
+        /** The run that is under way. @type {Promise<void> | null} */
+        this.running = null;
+        this.searches = 0;
+        /** Whether Stop was pressed since the last action. */
+        this.isStopped = false;
+        /** The fault that the next page begins to play. @type {Touched | null} */
+        this.touched = null;
+        this.addressTimer = 0;
     }
 
     /** @param {string} name */
@@ -96,50 +109,172 @@ export class Desk extends EventTarget {
 
     /** @param {string[]} names @param {() => void} listener */
     on(names, listener) {
-        names.forEach((name) => this.addEventListener(name, listener));
+        for (const name of names) this.addEventListener(name, listener);
     }
+
+    // The state, and the results that belong to it.
+
+    get state() {
+        return this.history.state;
+    }
+
+    get held() {
+        return this.state.held;
+    }
+
+    /** The failure that a hunt has found in the scenario, if any. */
+    get foundFailure() {
+        return failureOf(this.state);
+    }
+
+    get isChanged() {
+        return this.came !== NOTHING && !isSameScenario(this.held, this.came);
+    }
+
+    get busy() {
+        return this.history.isApplying || this.running !== null || this.searches > 0;
+    }
+
+    /** What the engine says about the present text, once it has read it. */
+    get currentReading() {
+        return this.reading?.text === this.held.text ? this.reading : null;
+    }
+
+    get isValid() {
+        return this.currentReading?.problems.length === 0;
+    }
+
+    /** Whether the scenario was asked for by a name that no bundled one has. */
+    get isUnknown() {
+        return this.held.text === '' && this.originals.get(this.held.name) === '';
+    }
+
+    get problems() {
+        return this.isUnknown ? [] : (this.currentReading?.problems ?? []);
+    }
+
+    /** The seed that runs. It is empty until a text without problems has been read. */
+    get seed() {
+        return this.held.seed || (this.currentReading?.seed ?? '');
+    }
+
+    /** Whether the page shows the run of the present state. */
+    get isCurrent() {
+        return this.result !== null && hasSameRuns(this.result.state, this.state);
+    }
+
+    /** Whether the page shows the run of an earlier state, and no other run is coming. */
+    get isOutdated() {
+        return this.result !== null && !this.isCurrent && !this.history.isApplying && this.running === null;
+    }
+
+    /** The verdict of the present state, or an empty text if that has not run. */
+    get verdict() {
+        return this.result && this.isCurrent ? this.result.verdict : '';
+    }
+
+    /** The digest of the run on the page. */
+    get digest() {
+        return this.result?.digest ?? '';
+    }
+
+    /** The design as a review takes it. A challenge cannot be won by the choice of a seed. */
+    get design() {
+        return challengeOf(this.held.name) ? { ...this.held, seed: '1' } : this.held;
+    }
+
+    /** The review of the present design, if there is one. */
+    get review() {
+        return this.reviewed && isSameScenario(this.reviewed.of, this.design) ? this.reviewed.review : null;
+    }
+
+    /** The bus of the run that is looked at. */
+    get bus() {
+        const { page } = this;
+        return page ? page.buses[Math.min(page.shown, page.buses.length - 1)] : null;
+    }
+
+    /** The run that is looked at. */
+    get run() {
+        const { page } = this;
+        return page ? page.runs[Math.min(page.shown, page.runs.length - 1)] : null;
+    }
+
+    /** The scenario whose run is looked at. That is the other one only while run A is on the screen by itself. */
+    get viewed() {
+        const { held, before } = this.state;
+        return before && this.isCurrent && this.page?.shown === 0 ? before : held;
+    }
+
+    // Opening and leaving a scenario.
 
     /**
      * Takes another scenario; without a text the bundled one of that name.
-     * @param {import('./share.js').Held} held
+     * @param {import('./share.js').Linked} linked
      * @param {boolean} [isLinked] by the address, which may name a moment, too
      */
-    async open(held, isLinked = false) {
-        const sideOf = (/** @type {import('./share.js').Held} */ { name, seed, text }) => ({ name, text: text ?? challengeOf(name)?.text, seed: seed ?? undefined });
-        await this.openSides(sideOf(held), held.before ? sideOf(held.before) : null, held.lesson, isLinked);
+    async open(linked, isLinked = false) {
+        const sideOf = (/** @type {import('./share.js').Linked} */ { name, seed, text }) => ({
+            name,
+            text: text ?? challengeOf(name)?.text,
+            seed: seed ?? '',
+        });
+        const before = linked.before ? sideOf(linked.before) : null;
+        await this.openSides(sideOf(linked), before, { lesson: linked.lesson, story: linked.story, isLinked });
     }
 
     /**
-     * Opens a scenario, alone or beside another one.
+     * Opens a scenario, alone or beside another one. The browser's Back returns to the present one.
      * @param {Side} side
      * @param {Side | null} before
-     * @param {string} [lesson] the address of the lesson screen to return to
-     * @param {boolean} [isLinked]
+     * @param {{ lesson?: string, story?: string[], isLinked?: boolean }} options `lesson` is the address of the screen to return to
      */
-    async openSides(side, before, lesson = '', isLinked = false) {
-        await this.clear(isLinked);
-        this.held = { name: side.name, text: side.text ?? '', seed: side.seed ?? '' };
-        Object.assign(this, { before, lesson, isBundled: side.text === undefined, isShown: true });
-        this.tell('opened');
-        await this.play(side);
-        if (this.isShown && !this.page && !this.busy) this.showNone();
-        this.tell('text');
-        await this.keepAddress();
-    }
-
-    /** Starts the run of a bundled scenario that is about to be opened. @param {string} name */
-    expect(name) {
-        if (!this.busy) this.engine.expect({ run: { sides: [{ name }] } });
-    }
-
-    /** Makes room for another scenario. The browser's Back returns to this one. @param {boolean} [isLinked] the address is that of the other one */
-    async clear(isLinked = false) {
+    async openSides(side, before, { lesson = '', story = [], isLinked = false }) {
         if (!isLinked) {
             await this.keepAddress();
             history.pushState(null, '', location.pathname + location.search);
             window.scrollTo({ top: 0, behavior: 'instant' });
         }
-        this.reset();
+
+        this.lesson = lesson;
+        this.isShown = true;
+        this.begin(side, before, story);
+        this.tell('opened');
+        await this.settled();
+    }
+
+    /** Starts a history with a scenario. @protected @param {Side} side @param {Side | null} before @param {string[]} story */
+    begin(side, before = null, story = []) {
+        this.reset({ name: side.name, text: side.text ?? '', seed: side.seed ?? '' });
+        const { history } = this;
+
+        void this.perform(() =>
+            history.inTurn(async () => {
+                const other = before && (await this.resolved(before));
+                history.state = { ...stateOf(await this.resolved(side), other), story };
+                if (history !== this.history) return;
+
+                this.came = other && !this.foundFailure ? other : this.held;
+                if (this.foundFailure) this.tell('seeds');
+            }),
+        );
+    }
+
+    /** Returns a side with its text and its changes made. @private @param {Side} side @returns {Promise<Held>} */
+    async resolved({ name, text, seed = '', changes = [] }) {
+        const reply = await this.read({ name, text, changes });
+        const isAsGiven = changes.length === 0;
+        const own = (isAsGiven ? text : undefined) ?? reply.text ?? text ?? '';
+        if (isAsGiven && text === undefined) this.originals.set(name, own);
+        if (reply.problems && !isAsGiven) this.fail(wordsOf(reply.problems));
+
+        // Links of earlier releases repeat the seed of the text.
+        return { name, text: own, seed: seed === reply.seed ? '' : seed };
+    }
+
+    /** Starts the run of a bundled scenario that is about to be opened. @param {string} name */
+    expect(name) {
+        if (!this.busy) this.engine.expect({ run: { sides: [{ name }] } });
     }
 
     /** Gives the screen to the course. */
@@ -152,99 +287,247 @@ export class Desk extends EventTarget {
         this.tell('hidden');
     }
 
-    /** Forgets the scenario and its changes. */
-    reset() {
-        [this.before, this.past, this.future, this.controls, this.summaries] = [null, [], [], [], []];
-        this.hunted = null;
-        this.reviewed = null;
+    /** Forgets the scenario, its waiting actions and its results. @protected @param {Held} [held] */
+    reset(held = NOTHING) {
+        this.searcher?.stop();
         this.page?.end();
+        this.history = this.newHistory(held);
+        this.came = NOTHING;
+        this.reading = null;
+        this.controls = [];
+        this.result = null;
         this.page = null;
-        this.came = { name: '', text: '', seed: '' };
+        this.summaries = [];
+        this.reviewed = null;
+        this.failure = '';
+        this.started = null;
+        this.running = null;
+        this.touched = null;
     }
 
-    get isChanged() {
-        return this.came.text !== '' && (this.held.text !== this.came.text || this.held.seed !== this.came.seed);
+    /** @private @param {Held} held @returns {StateHistory} */
+    newHistory(held) {
+        const history = new StateHistory(stateOf(held), () => history === this.history && this.follow());
+        return history;
     }
 
-    /** Changes the file at some places, and runs it. @param {Change[]} changes @param {Touched | null} [touched] play goes on there */
+    // The user's actions. Those that return nothing else resolve when the state has run.
+
+    /** Applies an action after the earlier ones, and returns whether it has changed the state. @param {import('./state.js').Action} action */
+    apply(action, isTyped = false) {
+        return this.perform(() => this.history.apply(action, isTyped));
+    }
+
+    /** Queues an action. It ends the message of the last one, and an earlier Stop. @private @template T @param {() => Promise<T>} queue */
+    async perform(queue) {
+        this.failure = '';
+        this.isStopped = false;
+        const applied = queue();
+        this.announce();
+
+        try {
+            return await applied;
+        } catch (error) {
+            this.fail(String(error));
+            return false;
+        }
+    }
+
+    /**
+     * Returns a state with changes at some places of its file. If they would give it a problem, it says so and returns null.
+     * @param {State} state @param {Change[]} changes
+     */
+    async changed(state, changes) {
+        const { name, text } = state.held;
+        const reply = await this.read({ name, text, changes });
+        if (!reply.problems) return withText(state, reply.text);
+
+        // Their positions are those of the changed text, which the editor does not have.
+        this.fail(wordsOf(reply.problems));
+        return null;
+    }
+
+    /**
+     * Changes the file at some places.
+     * @param {Change[] | ((held: Held) => Change[] | Promise<Change[]>)} changes a function gets the scenario that the earlier actions have left
+     * @param {Touched | null} [touched] play goes on there
+     */
     async change(changes, touched = null) {
-        const before = this.held;
-
-        // This run cancels that of an earlier change, which is not in the file yet. So it makes that change too.
-        const earlier = this.pending?.before === before ? this.pending.changes : [];
-        const isRepeated = (/** @type {Change} */ change) => changes.some((own) => JSON.stringify(own) === JSON.stringify(change));
-        const all = earlier.some(shiftsList) ? changes : [...earlier.filter((change) => !isRepeated(change)), ...changes];
-        const pending = { before, changes: all };
-        this.pending = pending;
-
-        const isRun = await this.play({ ...before, changes: all }, touched);
-        if (this.pending === pending) this.pending = null;
-        if (isRun) this.remember(before);
-        return isRun;
+        await this.apply(async (state) => {
+            const next = await this.changed(state, Array.isArray(changes) ? changes : await changes(state.held));
+            if (next) this.touched = touched;
+            return next;
+        });
+        await this.settled();
     }
 
-    /** The failure that a hunt has found in the scenario as it is now, if any. */
-    get foundFailure() {
-        return this.hunted?.design === this.held.text ? this.hunted.failure : null;
+    /** Sets some controls. @param {Record<string, string>} labels of their settings, by the name of the control */
+    setControls(labels) {
+        // A setting has no changes while it is the current one, so they come from the text that the earlier actions have left.
+        return this.change(async ({ name, text }) => {
+            /** @type {{ controls?: Control[] }} */
+            const { controls = [] } = await this.read({ name, text });
+            return controls.flatMap(
+                ({ name, states }) => states.find(({ label }) => label === labels[name])?.changes ?? [],
+            );
+        });
     }
 
-    /** The review of the scenario as it is now, if there is one. */
-    get review() {
-        return this.reviewed?.design === this.held.text ? this.reviewed.review : null;
+    /** Replaces the text. @param {string} text */
+    async write(text) {
+        await this.apply((state) => rewritten(state, text));
+        await this.settled();
     }
 
-    /** Shows the run of a failure beside the scenario, until that changes. @param {Held} failure */
-    async showFailure(failure) {
-        this.hunted = { failure, design: this.held.text };
-        this.before = failure;
-        if (await this.play(this.held)) this.page?.show(0);
+    /** Takes a keystroke in the editor. @param {(text: string) => string} edit */
+    type(edit) {
+        void this.apply((state) => rewritten(state, edit(state.held.text)), true);
     }
 
-    /** Replaces a kept failure by its design with some changes. @param {string} text @param {Change[]} changes */
-    async changeDesign(text, changes) {
-        const before = this.held;
-        if (await this.play({ ...before, text, changes })) this.remember(before);
+    /** @param {string | ((seed: string) => string)} wanted a function gets the seed that the earlier actions have left */
+    async reseed(wanted) {
+        await this.apply(async (state) => {
+            const { name, text, seed } = state.held;
+            const written = (await this.read({ name, text })).seed;
+            const next = typeof wanted === 'string' ? wanted : wanted(seed || written || seedIn(text));
+            return withText(state, text, next === written ? '' : next);
+        });
+        await this.settled();
     }
 
-    /** Replaces the text, and the seed if one is given. @param {string} text @param {string} [seed] */
-    async write(text, seed = this.held.seed) {
-        if (text === this.held.text && seed === this.held.seed) return;
-        const before = this.held;
-        this.held = { ...before, text, seed };
-        this.remember(before);
-        await this.play(this.held);
-    }
-
-    /** @param {string} seed */
-    async reseed(seed) {
-        if (seed === this.held.seed) return;
-        this.remember(this.held);
-        await this.play({ ...this.held, seed });
-    }
-
-    /** @param {Held} before */
-    remember(before) {
-        if (before.text === this.held.text && before.seed === this.held.seed) return;
-        this.past = [...this.past.slice(-MOST_STEPS), before];
-        this.future = [];
-        this.tell('text');
+    /** Shows the run beside the one of the scenario as it came, or alone again. */
+    async compare() {
+        await this.apply((state) => ({ ...state, before: state.before ? null : this.came, story: [] }));
+        await this.settled();
     }
 
     undo() {
-        const last = this.past.pop();
-        if (!last) return;
-        this.future.push(this.held);
-        this.held = last;
-        this.tell('undone');
-        void this.play(last);
+        void this.perform(() => this.history.undo(() => this.tell('undone')));
     }
 
     redo() {
-        const next = this.future.pop();
-        if (!next) return;
-        this.past.push(this.held);
-        this.held = next;
-        void this.play(next);
+        void this.perform(() => this.history.redo());
+    }
+
+    /** Runs a state again whose run was stopped or has failed. */
+    restart() {
+        this.started = null;
+        void this.apply(() => null);
+    }
+
+    /** Stops runs and searches. Actions that wait are still applied, but their state does not run. */
+    stop() {
+        this.isStopped = true;
+        this.engine.stop();
+        this.searcher?.stop();
+    }
+
+    /**
+     * Makes long requests about the state that the earlier actions lead to. Stop and any change of the state cancel them.
+     * @param {(engine: import('./engine.js').Engine, state: State) => Promise<void>} task
+     */
+    async search(task) {
+        this.searches += 1;
+        try {
+            await this.apply(() => null);
+            await this.applied();
+            if (this.isStopped) throw new Stopped();
+
+            this.searcher ??= this.engine.twin();
+            await task(this.searcher, this.state);
+        } finally {
+            this.searches -= 1;
+            this.announce();
+        }
+    }
+
+    /** Says what went wrong, until the next action. An empty text takes the message back. @param {string} says */
+    fail(says) {
+        this.failure = says;
+        this.tell('failure');
+        this.announce();
+    }
+
+    // Results follow the state.
+
+    /** Resolves when no action waits. */
+    async applied() {
+        while (this.history.isApplying) await this.history.applied;
+    }
+
+    /** Resolves when no action waits and no run is under way. */
+    async settled() {
+        while (this.history.isApplying || this.running) await Promise.all([this.history.applied, this.running]);
+    }
+
+    /** @protected */
+    announce() {
+        const isAhead = this.history.isApplying || !this.isCurrent;
+        this.place.classList.toggle('is-earlier', isAhead && (this.result !== null || this.busy));
+        this.place.classList.toggle('is-outdated', this.isOutdated);
+        this.tell('busy');
+        if (!this.history.isApplying) this.tell('text');
+    }
+
+    /** Starts the run of the state that the actions have led to, and puts that state into the address. @private */
+    follow() {
+        const { state, isTyped } = this.history;
+        if (state !== this.started) {
+            this.started = state;
+            this.searcher?.stop();
+
+            /** @type {Promise<void>} */
+            const running = this.play(state, () => this.running === running).finally(() => {
+                if (this.running !== running) return;
+                this.running = null;
+                if (this.isShown && !this.page) showNoRun(this);
+                this.announce();
+            });
+            this.running = running;
+
+            if (!isTyped) void this.keepAddress();
+            else this.addressTimer ||= window.setTimeout(() => void this.keepAddress(), ADDRESS_INTERVAL);
+        }
+        this.announce();
+    }
+
+    /** @private @param {Side} side */
+    read(side) {
+        return this.reader.ask({ read: side });
+    }
+
+    /** Reads a state, runs it and shows it. @private @param {State} state @param {() => boolean} isLatest whether no other run has started since */
+    async play(state, isLatest) {
+        const { name, text } = state.held;
+        try {
+            if (this.history.isTyped) {
+                await new Promise((done) => setTimeout(done, TYPING_PAUSE));
+                if (!isLatest()) return;
+            }
+
+            const { seed = '', problems = [], warnings = [], controls } = await this.read({ name, text });
+            if (!isLatest()) return;
+            this.reading = { text, seed, problems, warnings };
+            this.controls = controls ?? this.controls;
+            this.announce();
+            if (problems.length > 0 || this.isStopped) return this.engine.stop();
+
+            const sides = [state.before, state.held].flatMap((held) => (held ? [this.sideOf(held)] : []));
+            const reply = await this.engine.ask({ run: { sides, measures: this.measures() } });
+            if (!isLatest()) return;
+            if (reply.problems) return this.fail(wordsOf(reply.problems));
+
+            // Some of the waiting actions have been applied. The run starts again when all have.
+            if (state !== this.state) this.started = null;
+            else this.take(state, reply);
+        } catch (error) {
+            if (isLatest() && !(error instanceof Stopped)) this.fail(String(error));
+        }
+    }
+
+    /** Leaves out what the engine knows by itself, so that the request is the one that `expect` has started. @private @param {Held} held @returns {Side} */
+    sideOf({ name, text, seed }) {
+        return { name, text: text === this.originals.get(name) ? undefined : text, seed: seed || undefined };
     }
 
     /** Returns the numbers that the engine adds to each run. Only a lesson has any. @returns {object[] | undefined} */
@@ -252,186 +535,83 @@ export class Desk extends EventTarget {
         return undefined;
     }
 
-    /** Shows the run beside the one of the scenario as it came, or alone again. */
-    async compare() {
-        this.before = this.before ? null : this.came;
-        await this.play(this.held);
+    /** Shows the engine's answer to the run of the present state. @private @param {State} state @param {any} reply */
+    take(state, reply) {
+        const runs = readDocument(reply.page);
+        for (const [side, held] of [state.before, state.held].filter((it) => it !== null).entries()) {
+            const run = runs[side];
+
+            // The written answer of a scenario is about the run with its own text and seed.
+            const isBundled = held.name.includes('/') && !challengeOf(held.name);
+            run.isVariant = isBundled && held.text !== this.originals.get(held.name);
+            const isEdited = held === state.held && held.name === this.came.name && this.isChanged;
+            if (run.isVariant || isEdited || (isBundled && held.seed !== ''))
+                Object.assign(run, { question: '', answer: outcome(run), isAnswerComputed: true });
+        }
+        if (failureOf(state)) {
+            runs[0].title += ': the failure';
+            runs[1].title += ': the unchanged design';
+        }
+
+        const isNewPair = !isSameScenario(state.before, this.result?.state.before);
+        const { verdict, digest } = reply.sides.at(-1);
+        const { touched } = this;
+        this.result = { state, verdict, digest };
+        this.touched = null;
+        this.show(runs, touched, isNewPair);
     }
 
-    /**
-     * Runs a scenario and shows it. Answers whether it ran.
-     * @param {Side} side
-     * @param {Touched | null} [touched]
-     */
-    async play(side, touched = null) {
-        // A failure says nothing about a changed design.
-        if (this.before === this.hunted?.failure && (side.changes || side.text !== this.hunted.design)) this.before = null;
-
-        this.setBusy(true);
-        try {
-            const sides = this.before ? [this.before, side] : [side];
-            const reply = await this.engine.ask({ run: { sides: sides.map(({ seed, ...rest }) => (seed ? { ...rest, seed } : rest)), measures: this.measures() } });
-            this.failure = '';
-            if (reply.problems) {
-                // Positions are those of the changed text, which is not here: a refused change is told in words.
-                if (side.changes) this.failure = reply.problems.map((/** @type {Problem} */ { says }) => says).join('; ');
-                else {
-                    this.problems = reply.problems;
-                    void this.keepAddress();
-                }
-                this.setBusy(false);
-                this.tell('problems');
-                return false;
-            }
-            const ran = reply.sides.at(-1);
-            const runs = readDocument(reply.page);
-            this.held = { name: side.name, text: ran.text, seed: String(runs[runs.length - 1].seed) };
-            Object.assign(this, { problems: [], warnings: ran.warnings, controls: ran.controls, verdict: ran.verdict, digest: ran.digest });
-            if (this.before && !this.came.text) {
-                const [first] = reply.sides;
-                this.came = this.before = { name: this.before.name, text: first.text, seed: String(runs[0].seed) };
-                this.verdictCame = first.verdict;
-            }
-            if (!this.came.text) [this.came, this.verdictCame] = [this.held, this.verdict];
-            sides.forEach(({ name, text, changes }, index) => text === undefined && !changes?.length && this.originals.set(name, reply.sides[index].text));
-            const isAsCame = side.name !== this.came.name || (ran.text === this.came.text && ran.verdict === this.verdictCame && this.held.seed === this.came.seed);
-            runs.forEach((run, index) => {
-                run.isVariant = this.isVariant(sides[index].name, reply.sides[index].text);
-                const isChanged = run.isVariant || (index === runs.length - 1 && !isAsCame);
-                if (isChanged) Object.assign(run, { question: '', answer: outcome(run), isAnswerComputed: true });
-            });
-            this.show(runs, touched);
-            this.setBusy(false);
-            this.tell('problems');
-            this.tell('text');
-            void this.keepAddress();
-            return true;
-        } catch (error) {
-            if (error instanceof Stopped) return false;
-            this.setBusy(false);
-            this.failure = String(error);
-            this.tell('problems');
-            return false;
-        }
-    }
-
-    /** Whether a text is a changed copy of a bundled scenario, whose written answer is then about another run. @param {string} name @param {string} text */
-    isVariant(name, text) {
-        return name.includes('/') && !name.startsWith('challenges/') && text !== this.originals.get(name);
-    }
-
-    /**
-     * Puts the page of runs into its place; what was looked at stays in view.
-     * @param {import('../../report/page/web/model.js').Run[]} runs
-     * @param {Touched | null} touched
-     */
-    show(runs, touched) {
-        const old = this.page;
-        const shown = old ? old.buses[Math.min(old.shown, old.buses.length - 1)] : null;
-        const kept = shown ? { told: shown.get('told'), window: shown.get('window'), selection: shown.get('selection'), playhead: shown.get('playhead') } : null;
-        // While the head of the page is in view the page stays where it is; further down, the section that is being read stays.
-        const isAtHead = (this.place.querySelector('.hero, #both')?.getBoundingClientRect().bottom ?? 1) > 0;
-        const [anchor, scrolled] = [old && !isAtHead ? section() : null, window.scrollY];
-        const instant = clockOf(this)?.time;
-        this.summaries = [...this.summaries.slice(-1), summaryOf(runs[runs.length - 1])];
-        old?.end();
-        const page = new Page(runs, this.lead);
-        this.page = page;
-        const isSame = old !== null && old.runs[0].nodes.length === runs[0].nodes.length;
-        const bus = page.buses[page.buses.length - 1];
-        if (isSame && kept?.selection?.kind === 'node') bus.set('selection', kept.selection);
-        page.start(this.place, true);
-        if (kept?.told) page.tell(true);
-        if (kept && isSame) {
-            const margin = touched ? (touched.to - touched.at) / 4 : 0;
-            bus.set('window', touched ? { from: Math.max(touched.at - margin, 0), to: touched.to + 2 * margin } : kept.window);
-            bus.set('playhead', touched?.at ?? kept.playhead);
-        }
-        // A comparison that was asked for is what is to be seen.
-        if (runs.length > (old?.runs.length ?? 1)) page.show(runs.length);
-        const clock = clockOf(this);
-        if (clock && instant !== undefined && isSame) {
-            // A change is seen from where it starts to matter.
-            clock.seek(touched?.at ?? Math.min(instant, ...runs.map(beforeOutcome)));
-            clock.start(touched);
-        }
-        const now = anchor && document.getElementById(anchor.id);
-        if (now) window.scrollBy({ top: now.getBoundingClientRect().top - anchor.top, behavior: 'instant' });
-        else if (old) window.scrollTo({ top: scrolled, behavior: 'instant' });
-        document.title = `${runs[runs.length - 1].title} · Partita`;
-        Object.assign(window, { partita: page });
+    /** A lesson shows runs in its own way. @protected @param {Run[]} runs @param {Touched | null} touched @param {boolean} isNewPair */
+    show(runs, touched, isNewPair) {
+        this.summaries = [...this.summaries.slice(-1), dockSummary(runs[runs.length - 1])];
+        showRuns(this, runs, touched, isNewPair);
         this.tell('page');
     }
 
-    /** In place of a page: there is no run. */
-    showNone() {
-        const isUnknown = this.isBundled && this.problems.length > 0;
-        if (isUnknown) this.problems = [];
-        const says = isUnknown ? 'There is no scenario of this name here. Choose one above.' : this.problems.length > 0 ? 'This is not a scenario yet. Its run appears here when the file is mended.' : 'There is no run of this scenario.';
-        this.place.replaceChildren(element('div', { class: 'bar' }, this.lead), element('main', {}, element('h1', {}, this.held.name), element('p', { class: 'story' }, says)));
-        this.tell('problems');
+    // The file and the address hold the state.
+
+    /** Returns a scenario with its seed in it, so that it is the same run elsewhere. A draft with problems stays as it is. @param {Held} held @returns {Promise<string>} */
+    async file(held) {
+        return held.seed ? ((await this.reader.ask({ file: held })).text ?? held.text) : held.text;
     }
 
-    /** The bus of the run that is looked at. */
-    get bus() {
-        const page = this.page;
-        return page ? page.buses[Math.min(page.shown, page.buses.length - 1)] : null;
+    /** Returns the address of the present state. */
+    address() {
+        const { held, before, story } = this.state;
+        const linked = (/** @type {Held} */ held) => ({ ...held, text: this.sideOf(held).text ?? null });
+        return addressOf({
+            ...linked(held),
+            before: before ? linked(before) : undefined,
+            story,
+            lesson: this.lesson,
+        });
     }
 
-    /** The run that is looked at. */
-    get run() {
-        const page = this.page;
-        return page ? page.runs[Math.min(page.shown, page.runs.length - 1)] : null;
-    }
-
-    /** Says what went wrong; the last run stays. @param {string} says */
-    fail(says) {
-        this.failure = says;
-        this.tell('problems');
-    }
-
-    /** @param {boolean} busy */
-    setBusy(busy) {
-        this.busy = busy;
-        this.tell('busy');
-    }
-
-    stop() {
-        this.engine.stop();
-        this.setBusy(false);
-    }
-
-    /** The scenario with its seed, so that it is the same run elsewhere. A draft with problems stays as it is. */
-    async file() {
-        const { name, text, seed } = this.held;
-        if (!seed) return text;
-        const engine = this.engine.twin();
-        const reply = await engine.ask({ file: { name, text, seed } }).finally(() => engine.end());
-        return /** @type {string} */ (reply.text ?? text);
-    }
-
-    /** The address of what lies here. */
-    async address() {
-        const linked = (/** @type {Side} */ { name, seed = '', text = '' }, /** @type {boolean} */ isUnread) => ({ name, seed, text: isUnread || text === this.originals.get(name) ? null : text });
-        const before = this.before ? linked(this.before, this.before.text === undefined) : undefined;
-        return addressOf({ ...linked(this.held, this.isBundled && !this.held.text), before, lesson: this.lesson });
-    }
-
+    /** Puts the state into the address, once the actions so far have been applied. */
     async keepAddress() {
-        const address = this.isShown && (await this.address());
-        // The course may have taken the screen in the meantime.
-        if (!address || !this.isShown) return;
-        const rest = location.hash.replace(/^#/, '').split('&').filter((part) => part && !part.startsWith('play=') && !LESSON_PARAMETER.test(part));
+        clearTimeout(this.addressTimer);
+        this.addressTimer = 0;
+        if (!this.isShown) return;
+
+        await this.applied();
+        const { state } = this;
+        const address = await this.address();
+        if (state !== this.state || !this.isShown) return;
+
+        const isOwn = (/** @type {string} */ part) => part.startsWith('play=') || LESSON_PARAMETER.test(part);
+        const rest = location.hash
+            .slice(1)
+            .split('&')
+            .filter((part) => part && !isOwn(part));
         history.replaceState(null, '', [address, ...rest].join('&'));
     }
 }
 
-/** Whether a change removes an element of a list, after which the pointers of other changes may name the wrong ones. @param {Change} change */
-const shiftsList = ({ at, value }) => (value === undefined || value === null) && /\/\d+$/.test(at);
-
-/** The section that is read, and where on the screen it begins; none at the head of the page. */
-function section() {
-    const seen = [...document.querySelectorAll('main > .section')].filter((section) => section.getClientRects().length > 0);
-    const sections = seen.map(({ id }) => ({ id, top: document.getElementById(id)?.getBoundingClientRect().top ?? 0 }));
-    return sections.filter(({ top }) => top < window.innerHeight / 2).at(-1) ?? null;
+/** Returns a state with a text that the user has written. A seed that is edited there replaces the one chosen in Seeds. @param {State} state @param {string} text */
+function rewritten(state, text) {
+    const { held } = state;
+    return withText(state, text, held.seed && seedIn(text) === seedIn(held.text) ? held.seed : '');
 }
+
+/** @param {Problem[]} problems */
+const wordsOf = (problems) => problems.map(({ says }) => says).join('; ');

@@ -2,7 +2,8 @@
 // The dock at the foot of the page: what can be done with a scenario, one panel at a time, and how the last run came out.
 
 import { element, withCode } from '../../report/page/web/bus.js';
-import { contrast, contrastsOf } from '../../report/page/web/contrast.js';
+import { contrast } from '../../report/page/web/contrast.js';
+import { differingFigures } from './effect.js';
 import { download } from './share.js';
 
 /**
@@ -31,6 +32,8 @@ export class Dock {
             void desk.compare();
         });
         this.stop = tool('Stop', 'Stop the run', () => desk.stop());
+        this.restart = tool('Run', 'Run this file', () => desk.restart());
+        this.saveButton = tool('Save', 'The scenario as a file for partita run', () => void this.save());
         this.element = element(
             'aside',
             { class: 'dock', 'aria-label': 'Change the scenario', hidden: true },
@@ -40,13 +43,16 @@ export class Dock {
                 { class: 'strip' },
                 element('div', { class: 'tabs' }, ...this.tabs),
                 this.status,
-                element('div', { class: 'acts' }, this.undo, this.redo, this.compare, tool('Copy link', 'A link to this scenario and seed', () => void this.share()), tool('Save', 'The scenario as a file for partita run', () => void this.save())),
+                element('div', { class: 'acts' }, this.undo, this.redo, this.compare, tool('Copy link', 'A link to this scenario and seed', () => void this.share()), this.saveButton),
             ),
         );
-        desk.on(['busy', 'text', 'problems', 'page'], () => this.draw());
+        desk.on(['busy', 'page'], () => this.draw());
+        // A click on "A", "B" or "A beside B" changes what Save saves.
+        desk.place.addEventListener('click', () => this.labelSave());
         desk.on(['opened', 'hidden'], () => (this.element.hidden = !desk.isShown));
         desk.on(['build'], () => this.show('Build'));
         desk.on(['review'], () => this.show('Review'));
+        desk.on(['seeds'], () => this.show('Seeds'));
         desk.on(['why'], () => {
             this.show('Why?');
             this.draw();
@@ -105,22 +111,39 @@ export class Dock {
         const { desk } = this;
         this.panels.forEach(({ panel }, index) => (this.tabs[index].hidden = panel.isOffered?.() === false));
         if (this.tabs[this.opened]?.hidden) this.open(-1);
-        this.undo.toggleAttribute('disabled', desk.past.length === 0);
-        this.redo.toggleAttribute('disabled', desk.future.length === 0);
-        this.compare.hidden = !desk.isChanged && !desk.before;
-        this.compare.setAttribute('aria-pressed', String(desk.before !== null));
+        this.undo.toggleAttribute('disabled', !desk.history.canUndo);
+        this.redo.toggleAttribute('disabled', !desk.history.canRedo);
+        this.compare.hidden = !desk.isChanged && !desk.state.before;
+        this.compare.setAttribute('aria-pressed', String(desk.state.before !== null));
         this.element.classList.toggle('busy', desk.busy);
+        this.labelSave();
+
+        // Stop stays where it is, so that a click on it is not lost between its press and its release.
+        if (!desk.busy) this.status.replaceChildren(...this.outcome());
+        else if (!this.status.contains(this.stop)) this.status.replaceChildren('Running … ', this.stop);
+
+        // A file that was opened has no run to look at yet.
+        if (!desk.busy && !desk.page && desk.problems.length > 0 && this.panels[this.opened]?.title !== 'File') this.show('File');
+    }
+
+    /** Returns what the status line says while nothing runs. @returns {(Node | string)[]} */
+    outcome() {
+        const { desk } = this;
         const [problem] = desk.problems;
-        if (desk.busy) this.status.replaceChildren('Running … ', this.stop);
-        else if (desk.failure) this.status.replaceChildren(element('span', { class: 'wrong' }, ...withCode(desk.failure)));
-        else if (problem) {
-            const show = element('button', { class: 'tool', onclick: () => this.show('File') }, `Line ${problem.line}`);
-            this.status.replaceChildren(show, element('span', { class: 'wrong' }, ...withCode(` ${problem.says}`)));
-            // A file that was opened has no run to look at yet.
-            if (!desk.page) this.show('File');
-        } else if (!desk.page) this.status.replaceChildren();
-        else if (desk.summaries.length > 1) this.status.replaceChildren(contrast(contrastsOf(desk.summaries)));
-        else this.status.replaceChildren(element('span', { title: `digest ${desk.digest}` }, `seed ${desk.held.seed}`));
+        const wrong = (/** @type {string} */ says) => element('span', { class: 'wrong' }, ...withCode(says));
+        if (desk.failure) return [wrong(desk.failure)];
+        if (problem) return [element('button', { class: 'tool', onclick: () => this.show('File') }, `Line ${problem.line}`), wrong(` ${problem.says}`)];
+        if (!desk.isCurrent) return desk.isValid ? [element('span', { class: 'not-run' }, 'This file has not run. '), this.restart] : [];
+
+        // The page of two runs compares them itself.
+        const figures = desk.summaries.length > 1 && !desk.state.before ? differingFigures(desk.summaries) : [];
+        return [figures.length > 0 ? contrast(figures) : element('span', { title: `digest ${desk.digest}` }, `seed ${desk.seed}`)];
+    }
+
+    labelSave() {
+        const { viewed, held, foundFailure } = this.desk;
+        const label = viewed === held ? 'Save' : viewed === foundFailure ? 'Save the failure' : 'Save A';
+        if (this.saveButton.textContent !== label) this.saveButton.textContent = label;
     }
 
     async share() {
@@ -137,9 +160,14 @@ export class Dock {
     }
 
     async save() {
-        const { name, seed } = this.desk.held;
-        const text = await this.desk.file();
-        const file = `${name.split('/').at(-1)?.replace(/\.json$/, '')}-${seed}.json`;
+        const { desk } = this;
+        await desk.applied();
+
+        const { viewed, held, foundFailure } = desk;
+        const seed = viewed === held ? desk.seed : viewed.seed;
+        const name = (viewed === foundFailure ? held : viewed).name.split('/').at(-1)?.replace(/\.json$/, '');
+        const file = `${[name, viewed === foundFailure ? 'failure' : seed].filter(Boolean).join('-')}.json`;
+        const text = await desk.file(viewed);
         download(file, text, 'application/json');
     }
 }

@@ -6,7 +6,7 @@ import { defaultKeymap, history, historyKeymap, isolateHistory, redo, undo, undo
 import { json } from '@codemirror/lang-json';
 import { bracketMatching, codeFolding, foldGutter, foldKeymap, indentOnInput, indentUnit } from '@codemirror/language';
 import { lintGutter } from '@codemirror/lint';
-import { Annotation, Transaction } from '@codemirror/state';
+import { Annotation, ChangeSet, Text, Transaction } from '@codemirror/state';
 import { EditorView, drawSelection, highlightActiveLine, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { altered, originalText } from './altered.js';
 import { meaning, source } from './completion.js';
@@ -16,22 +16,30 @@ import { ProblemList, problemKeymap } from './problems.js';
 import { Suggestions } from './suggestions.js';
 import { find, read } from './syntax.js';
 
-/** How long the user has to pause, in milliseconds, before the page hears of a change. */
-const PAUSE = 300;
-
 /** Marks changes that the page made. */
 const byPage = Annotation.define();
+
+const withPlainLineEnds = (/** @type {string} */ text) => text.replace(/\r\n?/g, '\n');
+
+/** Returns the user's change as a function of a text. If that differs from the one that the user saw, the change moves with its place.
+ * @param {import('@codemirror/view').ViewUpdate} update */
+function editOf({ startState, changes: typed }) {
+    return (/** @type {string} */ text) => {
+        const seen = startState.doc.toString();
+        const present = withPlainLineEnds(text);
+        const meanwhile = ChangeSet.of(changes(seen, present), seen.length);
+        return typed.map(meanwhile).apply(Text.of(present.split('\n'))).toString();
+    };
+}
 
 /** The editor of a scenario file. */
 export class Editor {
     /**
      * @param {HTMLElement} place
-     * @param {{ schema: any, changed: (text: string) => void }} options `changed` hears of the user's changes, undo and redo included, after a pause
+     * @param {{ schema: any, changed: (text: string, edit: (text: string) => string) => void }} options `changed` hears of each change
+     *   by the user, undo and redo included. `edit` makes that change in a text which the page has changed in the meantime.
      */
     constructor(place, { schema, changed }) {
-        this.changed = changed;
-        /** @type {ReturnType<typeof setTimeout> | undefined} */
-        this.pause = undefined;
         const suggestions = new Suggestions(schema);
         this.view = new EditorView({
             parent: place,
@@ -60,18 +68,12 @@ export class Editor {
                 keymap.of([{ key: 'Tab', run: acceptCompletion }, ...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap, ...foldKeymap, ...completionKeymap, ...problemKeymap]),
                 EditorView.contentAttributes.of({ 'aria-label': 'Scenario', autocapitalize: 'off', autocorrect: 'off', spellcheck: 'false' }),
                 EditorView.updateListener.of((update) => {
-                    if (update.transactions.some((transaction) => transaction.docChanged && !transaction.annotation(byPage))) this.wait();
+                    if (update.transactions.some((transaction) => transaction.docChanged && !transaction.annotation(byPage))) changed(update.state.doc.toString(), editOf(update));
                     if (update.selectionSet) this.problems.follow();
                 }),
             ],
         });
         this.problems = new ProblemList(this.view);
-    }
-
-    /** Tells the page of a change when the user pauses. */
-    wait() {
-        clearTimeout(this.pause);
-        this.pause = setTimeout(() => this.changed(this.text), PAUSE);
     }
 
     get text() {
@@ -81,11 +83,13 @@ export class Editor {
     /** Replaces the text as one step that can be undone. Only what differs changes, so cursor, folds and scroll position stay.
      * @param {string} text */
     set text(text) {
-        clearTimeout(this.pause);
+        const next = withPlainLineEnds(text);
+        if (next === this.text) return;
+
         const { state } = this.view;
         const isFirst = state.doc.length === 0 && undoDepth(state) === 0;
         this.view.dispatch({
-            changes: changes(this.text, text.replace(/\r\n?/g, '\n')),
+            changes: changes(this.text, next),
             annotations: [byPage.of(true), isolateHistory.of('full'), Transaction.addToHistory.of(!isFirst)],
         });
     }
@@ -128,7 +132,6 @@ export class Editor {
 
     /** Takes the editor down. */
     end() {
-        clearTimeout(this.pause);
         this.view.destroy();
     }
 }

@@ -50,6 +50,21 @@ export class Engine {
         return new Engine(this.module, this.code);
     }
 
+    /** Returns another engine, which starts when it is first asked. Its requests wait for each other, so none is stopped. */
+    queue() {
+        /** @type {Engine | undefined} */
+        let engine;
+        /** @type {Promise<unknown>} */
+        let last = Promise.resolve();
+
+        const ask = (/** @type {object} */ request) => {
+            const reply = last.then(() => (engine ??= this.twin()).ask(request));
+            last = reply.catch(() => {});
+            return reply;
+        };
+        return { ask };
+    }
+
     async started() {
         const worker = new Worker(this.code);
         worker.postMessage({ module: await this.module });

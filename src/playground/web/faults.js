@@ -19,10 +19,10 @@ export const DEFAULT_LENGTH = '2s';
 /** The arrivals that a surge can multiply. */
 const OPEN_LOOPS = ['constant', 'poisson', 'schedule'];
 
-/** Returns the file on the desk, or an empty one while it is not valid JSON. @param {Desk} desk */
-export function fileOf(desk) {
+/** Returns the file in a text, or an empty one while it is not valid JSON. @param {string} text */
+export function fileIn(text) {
     try {
-        return JSON.parse(desk.held.text) ?? {};
+        return JSON.parse(text) ?? {};
     } catch {
         return {};
     }
@@ -46,7 +46,7 @@ export function actionsOn(desk, target) {
     // "rest" would mean only the other replicas of the same service.
     const links = where.length === 1 ? { of: where } : { between: [where, others] };
     const cutOff = { label: 'Cut off', says: 'Cuts its links to all other nodes and clients', kind: 'partition', settings: { links } };
-    const file = fileOf(desk);
+    const file = fileIn(desk.held.text);
     if (node.service === null) {
         const isOpenLoop = OPEN_LOOPS.some((kind) => file.clients?.[node.name]?.arrivals?.[kind]);
         const surge = { label: 'Triple the load', says: 'Multiplies its requests by three', kind: 'surge', settings: { where, factor: 3 } };

@@ -55,3 +55,15 @@ export function picked(key, label, names, act) {
 
 /** @param {string} key @param {string} label @param {() => void} act @param {string} [title] */
 export const deed = (key, label, act, title) => element('button', { class: 'tool', 'data-key': key, title, onclick: act }, label);
+
+/** Whether the user is typing a value into a field within some element, and has not entered it yet. A drawing would erase it. @param {Element} place */
+export function isBeingTyped(place) {
+    const field = document.activeElement;
+    return field instanceof HTMLInputElement && field.type === 'text' && place.contains(field) && field.value !== field.defaultValue;
+}
+
+/** Returns the value of a field that the user has entered, which ends `isBeingTyped`. @param {HTMLInputElement} field */
+export function entered(field) {
+    field.defaultValue = field.value;
+    return field.value.trim();
+}

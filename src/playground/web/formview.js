@@ -18,7 +18,7 @@ import { spoken } from './guards.js';
  * @param {string} [prefix]
  */
 export function formView(root, act, prefix = '') {
-    const apply = (/** @type {Change[]} */ changes) => act(() => ({ changes }));
+    const apply = (/** @type {Change[]} */ changes) => act((_, now) => ({ changes: changes.map((change) => ({ ...change, at: now(change.at) })) }));
     const keyOf = (/** @type {Row} */ { at }) => prefix + at.slice(root.at.length + 1);
 
     /** @param {Row} row @returns {HTMLElement} */

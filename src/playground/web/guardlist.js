@@ -44,8 +44,8 @@ function row(guard, place, act) {
     const key = `guard-${kind}`;
     const value =
         main === null
-            ? turned({ field: '', sort: 'duration', usual: settings }, { key, label: 'after', value: settings, set: (next) => act((system) => set(system, own, '', next)) })
-            : main && turned(main, { key, value: settings?.[main.field], set: (next) => act((system) => set(system, own, main.field, next)) });
+            ? turned({ field: '', sort: 'duration', usual: settings }, { key, label: 'after', value: settings, set: (next) => act((system, now) => set(system, now(own), '', next)) })
+            : main && turned(main, { key, value: settings?.[main.field], set: (next) => act((system, now) => set(system, now(own), main.field, next)) });
     const name = spoken(kind);
     return element(
         'li',
@@ -56,8 +56,8 @@ function row(guard, place, act) {
             signOf(kind),
             element('b', {}, name),
             value,
-            element('button', { class: 'tool', 'data-key': `out-${kind}`, disabled: place === 0, 'aria-label': `Put ${name} outside of the guard before it`, title: 'Further out', onclick: () => act((system) => moveOut(system, guard)) }, '↑'),
-            element('button', { class: 'tool', 'data-key': `remove-${kind}`, 'aria-label': `Take ${name} away`, title: 'Take away', onclick: () => act((system) => removeGuard(system, guard)) }, '✕'),
+            element('button', { class: 'tool', 'data-key': `out-${kind}`, disabled: place === 0, 'aria-label': `Put ${name} outside of the guard before it`, title: 'Further out', onclick: () => act((system, now) => moveOut(system, { ...guard, at: now(at) })) }, '↑'),
+            element('button', { class: 'tool', 'data-key': `remove-${kind}`, 'aria-label': `Take ${name} away`, title: 'Take away', onclick: () => act((system, now) => removeGuard(system, { ...guard, at: now(at) })) }, '✕'),
         ),
         does && element('p', {}, `It ${does}; ${harms}.`),
     );

@@ -1,57 +1,53 @@
 // @ts-check
-// The hand that builds: acts one after the other, each a step that can be undone. The picture need not wait for their runs.
+// The acts of the Build panel as actions of the desk, and the system that the desk's text describes.
 
 import { challengeOf } from './challenges/list.js';
 import { brokenRule } from './challenges/rules.js';
 import { mended, wordsOf } from './mend.js';
-import { systemOf } from './system.js';
+import { withText } from './state.js';
+import { relocated, systemOf } from './system.js';
 
-/** @typedef {import('./system.js').System} System */
+/**
+ * @typedef {import('./system.js').System} System
+ *
+ * Something that is done to the system as the earlier actions have left it. `now` takes a pointer from the form that the user
+ * saw to its place in that system.
+ * @typedef {(system: System, now: (at: string) => string) => import('./acts.js').Act} Deed
+ */
 
-/** Tells `system` when the text that it builds on has changed, and `says`. */
+/** Dispatches `system` when the form should be drawn again, and `says`. */
 export class Hand extends EventTarget {
     /** @param {import('./desk.js').Desk} desk */
     constructor(desk) {
         super();
         this.desk = desk;
-        /** Reads files beside the runs, so that no act stops one before it is known to be right. @type {import('./engine.js').Engine | null} */
-        this.reader = null;
-        /** Made, and not run yet. @type {import('./desk.js').Change[]} */
-        this.open = [];
-        /** The text with these changes. */
-        this.text = desk.held.text;
         /** The schema, which comes after the first text. @type {import('./schema.js').Schema | null} */
         this.schema = null;
+        /** The text that was last drawn. It is null after an act, since a form may show a value that was refused. @type {string | null} */
+        this.drawn = null;
         /** The last one that could be read. @type {System | null} */
         this.system = null;
-        /** Whether the text is the one of the system. */
+        /** Whether the system is that of the present text. */
         this.isRead = true;
         this.says = '';
         /** Whether it says why something cannot be. */
         this.isWrong = false;
-        /** @type {Promise<void>} */
-        this.last = Promise.resolve();
         desk.on(['text'], () => this.follow());
+        desk.on(['opened', 'undone'], () => this.tell(''));
     }
 
     /** @param {import('./schema.js').Schema} schema */
     know(schema) {
         this.schema = schema;
-        this.take(this.text);
+        this.follow();
     }
 
-    /** Takes the text of the desk. */
     follow() {
-        if (this.text === this.desk.held.text) return;
-        this.open = [];
-        this.take(this.desk.held.text);
-    }
+        const { text } = this.desk.held;
+        if (!this.schema || text === this.drawn) return;
 
-    /** @param {string} text */
-    take(text) {
-        this.text = text;
-        if (!this.schema) return;
         const system = systemOf(text, this.schema);
+        this.drawn = text;
         this.isRead = system !== null;
         this.system = system ?? this.system;
         this.dispatchEvent(new Event('system'));
@@ -59,66 +55,57 @@ export class Hand extends EventTarget {
 
     /** @param {string} says @param {boolean} [isWrong] */
     tell(says, isWrong = false) {
-        Object.assign(this, { says, isWrong });
+        this.says = says;
+        this.isWrong = isWrong;
         this.dispatchEvent(new Event('says'));
     }
 
+    /** Does something as one step that can be undone. Returns the part to look at next, if there is one. @param {Deed} deed */
+    async do(deed) {
+        const seen = this.system?.file;
+        /** @type {string | undefined} */
+        let chosen;
+
+        await this.desk.apply(async (state) => {
+            const made = await this.make(deed, state.held, seen);
+            this.drawn = null;
+            if ('why' in made) {
+                this.tell(made.why, true);
+                return null;
+            }
+
+            this.tell(made.gone.length > 0 ? `With it went what named it: ${wordsOf(made.gone)}.` : '');
+            chosen = made.chosen;
+            return withText(state, made.text);
+        });
+        return chosen;
+    }
+
     /**
-     * Does something to the system as it is when the acts before are done. Answers the part to look at next, or null if it cannot be.
-     * @param {(system: System) => import('./acts.js').Act} act
-     * @returns {Promise<{ chosen: string | undefined } | null>}
+     * @private @param {Deed} deed @param {import('./state.js').Held} held @param {any} seen the file that the user saw
+     * @returns {Promise<{ text: string, gone: string[], chosen: string | undefined } | { why: string }>}
      */
-    do(act) {
-        const done = this.last.then(() => this.make(act));
-        this.last = done.then(() => undefined, () => undefined);
-        return done;
-    }
+    async make(deed, held, seen) {
+        const system = this.schema && systemOf(held.text, this.schema);
+        if (!system) return { why: 'The file cannot be read. Fix it first, or undo.' };
 
-    /** @param {(system: System) => import('./acts.js').Act} act @returns {Promise<{ chosen: string | undefined } | null>} */
-    async make(act) {
-        // After an undo, the desk tells of the text when it has run.
-        if (this.open.length === 0) this.follow();
-        if (!this.system || !this.isRead) return this.refuse('The file cannot be read. Fix it first, or undo.');
-        const made = act(this.system);
-        if ('why' in made) return this.refuse(made.why);
-        this.reader ??= this.desk.engine.twin();
-        const { held } = this.desk;
-        const whole = await mended(this.reader, held, [...this.open, ...made.changes]);
-        // An earlier act has run in the meantime, or the file has changed otherwise.
-        if (this.desk.held.text !== held.text) return this.make(act);
-        if ('refused' in whole) return this.refuse(whole.refused);
-        const broken = this.newlyBroken(whole.text);
-        if (broken) return this.refuse(broken);
-        this.open = whole.changes;
-        this.take(whole.text);
-        this.tell(whole.gone.length > 0 ? `With it went what named it: ${wordsOf(whole.gone)}.` : '');
-        void this.run();
-        return { chosen: made.chosen };
-    }
+        let isGone = false;
+        const made = deed(system, (at) => {
+            const place = relocated(at, seen, system.file);
+            isGone ||= place === null;
+            return place ?? at;
+        });
+        if (isGone) return { why: 'An earlier change has removed this place.' };
+        if ('why' in made) return made;
 
-    /** Returns the rule of a challenge that a text breaks, unless the present design breaks it too. @param {string} text */
-    newlyBroken(text) {
-        const challenge = challengeOf(this.desk.held.name);
-        const broken = challenge ? brokenRule(challenge, JSON.parse(text)) : '';
-        return challenge && broken && broken !== brokenRule(challenge, this.system?.file) ? broken : '';
-    }
+        const whole = await mended(this.desk.reader, held, made.changes);
+        if ('refused' in whole) return { why: whole.refused };
 
-    /** @param {string} why */
-    refuse(why) {
-        // The form goes back to the values of the file.
-        this.dispatchEvent(new Event('system'));
-        this.tell(why, true);
-        return null;
-    }
+        // A rule of a challenge that the design breaks already is no reason to refuse.
+        const challenge = challengeOf(held.name);
+        const broken = challenge ? brokenRule(challenge, JSON.parse(whole.text)) : '';
+        if (challenge && broken && broken !== brokenRule(challenge, system.file)) return { why: broken };
 
-    /** Runs what is made. If another act stops this run, its own has these changes, too. */
-    async run() {
-        const { open } = this;
-        const isRun = await this.desk.change(open);
-        if (this.open !== open) return;
-        this.open = [];
-        if (isRun || this.text === this.desk.held.text) return;
-        this.follow();
-        if (!this.desk.failure) this.tell('The run was stopped, so the change is taken back.');
+        return { text: whole.text, gone: whole.gone, chosen: made.chosen };
     }
 }

@@ -5,8 +5,9 @@ import { element } from '../../report/page/web/bus.js';
 import { build } from './build.js';
 import { controls } from './controls.js';
 import { Course } from './course/course.js';
-import { LESSONS, WORKSHOP, lessonWith, positionIn, startOf, useCourse } from './course/syllabus.js';
-import { Welcome } from './course/welcome.js';
+import { addressedCourse, askForCourse, courseName } from './course/own.js';
+import { COURSE, LESSONS, WORKSHOP, lessonWith, positionIn, startOf, useCourse } from './course/syllabus.js';
+import { ACTIONS_IN_ADDRESS, Welcome } from './course/welcome.js';
 import { Desk } from './desk.js';
 import { Dock } from './dock.js';
 import { Engine } from './engine.js';
@@ -29,7 +30,8 @@ const part = (/** @type {string} */ id) => document.getElementById(id)?.textCont
 
 async function start() {
     const original = /** @type {HTMLElement} */ (document.documentElement.cloneNode(true));
-    useCourse(part('own-course') ? JSON.parse(part('own-course')) : WORKSHOP);
+    const builtIn = part('own-course') ? JSON.parse(part('own-course')) : WORKSHOP;
+    useCourse(builtIn);
 
     const engine = Engine.of(unpackEngine(part('engine'), part('brotli-decoder')), part('worker'));
     const place = element('div', { id: 'page' });
@@ -46,8 +48,15 @@ async function start() {
     lead.prepend(element('button', { class: 'tool skip', onclick: () => (dock.tabs[dock.opened] ?? dock.tabs[0]).focus() }, 'To the controls'));
     document.body.replaceChildren(welcome.element, course.element, place, dock.element, menu(desk), picker.dialog);
     const route = async () => {
-        if (!location.hash) return welcome.show();
-        if (!/[#&]play=/.test(location.hash)) {
+        const name = courseName();
+        const wanted = addressedCourse();
+        welcome.use(wanted ?? builtIn);
+
+        // A scenario on the desk needs no course.
+        const isScenario = /[#&]play=/.test(location.hash);
+        if (name !== null && !wanted && !isScenario) return welcome.show([askForCourse(name)]);
+        if (!location.hash || ACTIONS_IN_ADDRESS.test(location.hash)) return welcome.show();
+        if (!isScenario) {
             const position = positionIn(location.hash);
             return course.show(position ?? startOf(LESSONS[0]), position ? '' : 'The link names a lesson that does not exist. This is the first one instead.');
         }
@@ -57,6 +66,8 @@ async function start() {
         else if (!held) await desk.open({ name: FIRST, seed: null, text: null }, true).then(() => desk.fail(`${DAMAGED} This is the first scenario instead.`));
     };
     window.addEventListener('hashchange', route);
+    // Two entries of the browser's history may differ only in their course.
+    window.addEventListener('popstate', () => (addressedCourse() ?? builtIn) !== COURSE && route());
     // Links of the page lead to its sections; the address belongs to the scenario.
     document.addEventListener('click', (event) => {
         const link = event.target instanceof Element ? event.target.closest('a[href^="#"]') : null;

@@ -24,8 +24,8 @@ const DEPENDENT = [
 const MOST_ROUNDS = 12;
 
 /**
- * @param {import('./engine.js').Engine} engine
- * @param {import('./desk.js').Held} held
+ * @param {Pick<import('./engine.js').Engine, 'ask'>} engine
+ * @param {import('./state.js').Held} held
  * @param {Change[]} changes
  * @returns {Promise<{ changes: Change[], text: string, gone: string[] } | { refused: string }>}
  */

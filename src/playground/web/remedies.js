@@ -1,9 +1,10 @@
 // @ts-check
 // A search for remedies with its progress and its rows, as the panels "Why?" and "Review" show it.
 
-import { element } from '../../report/page/web/bus.js';
+import { element, withCode } from '../../report/page/web/bus.js';
 import { challengeOf } from './challenges/list.js';
 import { Stopped, Trapped } from './engine.js';
+import { requestOf } from './state.js';
 
 /**
  * The result of a search, as `search` in the JSON of `partita why`. If it has the text of a `design`, the edits refer to that.
@@ -50,7 +51,7 @@ export class Remedies {
         this.apply = apply;
         /** @type {import('./engine.js').Engine | null} */
         this.engine = null;
-        /** The scenario that the rows are about. @type {import('./desk.js').Side | null} */
+        /** The scenario that the rows are about. @type {import('./state.js').Held | null} */
         this.about = null;
         /** @type {Search | undefined} */
         this.found = undefined;
@@ -78,7 +79,7 @@ export class Remedies {
         this.start.hidden = false;
     }
 
-    /** Searches and shows the result. Returns it too, unless another search has taken its place. @param {import('./desk.js').Side} of */
+    /** Searches and shows the result. Returns it too, unless another search has taken its place. @param {import('./state.js').Held} of */
     async search(of) {
         this.clear();
         this.about = of;
@@ -89,7 +90,7 @@ export class Remedies {
 
         let failure = '';
         try {
-            const reply = await searchRemedies(this.engine, of, ({ spent, search, runs }) => {
+            const reply = await searchRemedies(this.engine, requestOf(of), ({ spent, search, runs }) => {
                 if (this.about !== of) return;
                 this.bar.setAttribute('value', String(spent));
                 this.runs.textContent = `${search?.runs ?? runs} runs`;
@@ -110,8 +111,8 @@ export class Remedies {
             : '';
         const panics = found?.panicked_runs ? ` A panic ended ${found.panicked_runs} of its runs.` : '';
         this.working.hidden = true;
-        this.closing.textContent =
-            failure || (found ? `${found.seeds_words} ${found.closing_words}${panics}${rules}` : '');
+        const closing = failure || (found ? `${found.seeds_words} ${found.closing_words}${panics}${rules}` : '');
+        this.closing.replaceChildren(...withCode(closing));
         return found;
     }
 
@@ -156,9 +157,9 @@ export class Remedies {
         const words = element(
             'div',
             {},
-            element('strong', {}, `${label}: `),
-            change,
-            element('div', { class: 'quiet' }, facts),
+            element('strong', {}, ...withCode(`${label}: `)),
+            ...withCode(change),
+            element('div', { class: 'quiet' }, ...withCode(facts)),
         );
         return element('li', { 'data-remedy': state }, button, words);
     }

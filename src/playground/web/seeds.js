@@ -4,7 +4,14 @@
 import { element, withCode } from '../../report/page/web/bus.js';
 import { Stopped } from './engine.js';
 import { failureWords, shrunkSummary } from './failures.js';
+import { entered, isBeingTyped } from './fields.js';
 import { isSeed } from './share.js';
+import { FAILURE, requestOf, withText } from './state.js';
+
+/**
+ * @typedef {import('./engine.js').Engine} Engine
+ * @typedef {import('./state.js').State} State
+ */
 
 /** Runs of a sweep. */
 const MANY = 100;
@@ -18,120 +25,188 @@ const HUNTED = 500;
 /** Runs that shrinking may take. */
 const BUDGET = 1000;
 
-/** @param {import('./desk.js').Desk} desk */
-export function seeds(desk) {
-    const seed = /** @type {HTMLInputElement} */ (element('input', { class: 'seed', inputmode: 'numeric', pattern: '\\d+', 'aria-label': 'Seed', onchange: () => reseed(seed.value.trim()) }));
-    const reseed = (/** @type {string} */ text) => void (isSeed(text) ? desk.reseed(text) : desk.fail(`A seed is a whole number below 2^64, not ${text}.`));
-    const next = () => reseed(String(BigInt(desk.held.seed || 0) + 1n));
-    const squares = element('div', { class: 'squares', 'aria-hidden': 'true' });
-    const says = element('p', { class: 'found', role: 'status' });
-    const button = (/** @type {string} */ label, /** @type {string} */ title, /** @type {() => void} */ act) => element('button', { class: 'tool', title, 'data-seeds': label, onclick: act }, label);
-    const place = element(
-        'div',
-        { class: 'seeds' },
-        element('p', { class: 'line' }, 'Seed ', seed, ' ', button('Next seed', 'The same scenario with other random draws', next), ' ', button(`Run ${MANY}`, 'The share of seeds that hold', () => sweep(false)), ' ', button('Find a failing seed', `Tries up to ${MOST} seeds with the faults of this scenario`, () => sweep(true)), ' ', button('Find a failure', 'Draws faults and loads of its own, and shrinks the first failure', () => hunt()), ' ', button('Shrink', 'The smallest scenario that fails as this run does', () => shrink())),
-        says,
-        squares,
-    );
-    /** The text that the results are about. */
-    let about = desk.held.text;
-    function show() {
-        seed.value = desk.held.seed;
-        if (desk.held.text === about) return;
-        about = desk.held.text;
-        says.replaceChildren();
-        squares.replaceChildren();
-    }
-    desk.on(['text'], show);
-    show();
+const FAILURE_BESIDE = 'Run A is the failure, and run B is your unchanged design.';
 
-    /** @param {() => Promise<void>} act */
-    async function work(act) {
-        desk.setBusy(true);
-        squares.replaceChildren();
+/** @param {string} label @param {string} title @param {() => void} onclick */
+const button = (label, title, onclick) =>
+    element('button', { class: 'tool', title, 'data-seeds': label, onclick }, label);
+
+const percent = (/** @type {number} */ share) => `${Number((share * 100).toFixed(1))}%`;
+
+/** @param {string[]} story the summary of a shrunk scenario, and its steps */
+const storyParts = ([summary = '', steps]) => [
+    ...withCode(summary),
+    steps ? element('pre', {}, ...withCode(steps)) : '',
+];
+
+class SeedsPanel {
+    /** @param {import('./desk.js').Desk} desk */
+    constructor(desk) {
+        this.desk = desk;
+        /** The text that the results are about, and the failure beside it. @type {{ text: string, failure: import('./state.js').Held | null }} */
+        this.about = { text: '', failure: null };
+        /** Counts the searches, so that one which was replaced says nothing more. */
+        this.turn = 0;
+
+        const field = { class: 'seed', inputmode: 'numeric', pattern: '\\d+', 'aria-label': 'Seed' };
+        this.seed = /** @type {HTMLInputElement} */ (
+            element('input', { ...field, onchange: () => this.enterSeed() })
+        );
+        this.squares = element('div', { class: 'squares', 'aria-hidden': 'true' });
+        this.says = element('p', { class: 'found', role: 'status' });
+
+        const next = () => desk.reseed((seed) => String(BigInt.asUintN(64, BigInt(seed) + 1n)));
+        const buttons = [
+            button('Next seed', 'The same scenario with other random draws', next),
+            button(`Run ${MANY}`, 'The share of seeds that hold', () =>
+                this.work((engine, state) => this.sweep(engine, state, false)),
+            ),
+            button('Find a failing seed', `Tries up to ${MOST} seeds with the faults of this scenario`, () =>
+                this.work((engine, state) => this.sweep(engine, state, true)),
+            ),
+            button('Find a failure', 'Draws faults and loads of its own, and shrinks the first failure', () =>
+                this.work((engine, state) => this.hunt(engine, state)),
+            ),
+            button('Shrink', 'The smallest scenario that fails as this run does', () =>
+                this.work((engine, state) => this.shrink(engine, state)),
+            ),
+        ];
+        const line = element('p', { class: 'line' }, 'Seed ', this.seed, ...buttons.flatMap((it) => [' ', it]));
+        this.element = element('div', { class: 'seeds' }, line, this.says, this.squares);
+
+        desk.on(['text'], () => this.follow());
+    }
+
+    enterSeed() {
+        const text = entered(this.seed);
+        if (isSeed(text)) void this.desk.reseed(String(BigInt(text)));
+        else this.desk.fail(`A seed is a whole number below 2^64, not ${text}.`);
+    }
+
+    /** Shows the seed, and drops the results of another scenario. */
+    follow() {
+        const { seed, held, foundFailure: failure, state } = this.desk;
+        if (!isBeingTyped(this.element)) Object.assign(this.seed, { value: seed, defaultValue: seed });
+        if (held.text === this.about.text && failure === this.about.failure) return;
+
+        this.about = { text: held.text, failure };
+        this.turn += 1;
+        this.squares.replaceChildren();
+        this.says.replaceChildren(...(failure ? [`${FAILURE_BESIDE} `, ...storyParts(state.story)] : []));
+    }
+
+    /** @param {(engine: Engine, state: State) => Promise<void>} task */
+    async work(task) {
+        let turn = ++this.turn;
         try {
-            await act();
-        } catch (error) {
-            says.textContent = error instanceof Stopped ? 'Stopped.' : String(error);
-        }
-        desk.setBusy(false);
-    }
-
-    /** @param {boolean} toFailure */
-    function sweep(toFailure) {
-        return work(async () => {
-            // After a run that failed, a search means another one.
-            const first = BigInt(desk.held.seed || 0) + BigInt(toFailure && desk.verdict === 'refuted');
-            const of = { name: desk.held.name, text: desk.held.text };
-            let [runs, held] = [0, 0];
-            const reply = await desk.engine.ask({ sweep: { of, first: String(first), count: toFailure ? MOST : MANY, to_failure: toFailure } }, (run) => {
-                runs += 1;
-                held += Number(run.verdict === 'holds');
-                says.textContent = `${held} of ${runs} seeds hold …`;
-                const go = () => desk.reseed(run.seed);
-                if (!toFailure) squares.append(element('button', { class: `square ${run.verdict}`, tabindex: -1, title: `seed ${run.seed}: ${run.verdict}`, onclick: go }));
+            await this.desk.search((engine, state) => {
+                turn = ++this.turn;
+                this.squares.replaceChildren();
+                return task(engine, state);
             });
-            if (reply.problems) {
-                says.textContent = reply.problems[0].says;
-                return;
-            }
-            const percent = (/** @type {number} */ share) => `${Number((share * 100).toFixed(1))}%`;
-            const failures = reply.failures.map((/** @type {any} */ group) =>
-                element('li', {}, `In ${group.runs} of ${runs} runs, ${failureWords(group.failure)}. `, element('button', { class: 'tool', 'data-seed': group.seed, onclick: () => desk.reseed(group.seed) }, `See seed ${group.seed}`)),
-            );
-            if (toFailure && reply.failures.length > 0) {
-                await desk.reseed(reply.failures[0].seed);
-                says.replaceChildren(`Seed ${reply.failures[0].seed} fails: ${failureWords(reply.failures[0].failure)}.`);
-                return;
-            }
-            const [value, low, high] = reply.holding ?? [0, 0, 0];
-            says.replaceChildren(`${held} of ${runs} seeds hold: ${percent(value)}, with 95% confidence between ${percent(low)} and ${percent(high)}.`, element('ul', {}, ...failures));
-        });
-    }
-
-    function hunt() {
-        return work(async () => {
-            const { name, text } = desk.held;
-            const reply = await desk.engine.ask({ hunt: { of: { name, text }, count: HUNTED } }, ({ runs }) => (says.textContent = `No failure in ${runs} of ${HUNTED} seeds …`));
-            if (reply.problems) {
-                says.textContent = reply.problems[0].says;
-            } else if (reply.failure) {
-                const shrunk = await shrunkFrom({ name, text: reply.text, seed: reply.seed });
-                if (!shrunk || desk.held.text !== text) return;
-
-                await desk.showFailure({ name: 'the failure', text: shrunk.text, seed: shrunk.seed });
-                tellStory(shrunk, 'Run A is the failure, and run B is your unchanged design. ');
-            } else {
-                const head = reply.doubt ? `The search is inconclusive. ${reply.doubt}` : `No failure in ${reply.runs} seeds.`;
-                const lines = reply.lines.map((/** @type {string[]} */ [label, line]) => element('li', {}, ...withCode(`${label}: ${line}`)));
-                says.replaceChildren(...withCode(head), element('ul', {}, ...lines));
-            }
-        });
-    }
-
-    function shrink() {
-        return work(async () => {
-            const shrunk = await shrunkFrom(desk.held);
-            if (!shrunk) return;
-
-            await desk.write(shrunk.text, shrunk.seed);
-            tellStory(shrunk, '');
-        });
-    }
-
-    /** Shrinks a failing run, or says why it cannot and returns null. @param {{ name: string, text: string, seed: string }} of */
-    async function shrunkFrom(of) {
-        const reply = await desk.engine.ask({ shrink: { of, budget: BUDGET } }, ({ runs, left }) => (says.textContent = `${runs} runs; left: ${left}`));
-        if (reply.problems || reply.refused) {
-            says.textContent = reply.refused ?? reply.problems[0].says;
-            return null;
+        } catch (error) {
+            if (turn !== this.turn) return;
+            if (error instanceof Stopped) this.says.textContent = 'Stopped.';
+            else this.says.replaceChildren(...withCode(error instanceof Refused ? error.message : String(error)));
         }
-        return reply;
     }
 
-    /** @param {import('./failures.js').Shrunk & { steps: string }} shrunk @param {string} opening */
-    function tellStory(shrunk, opening) {
-        says.replaceChildren(opening, ...withCode(shrunkSummary(shrunk)), element('pre', {}, ...withCode(shrunk.steps)));
+    /** Takes the result of a search, unless the user has acted since it began. @param {State} state @param {State} next */
+    async conclude(state, next) {
+        await this.desk.apply((present) => (present === state ? next : null));
+        await this.desk.applied();
+        return this.desk.held.text === next.held.text && this.desk.held.seed === next.held.seed;
     }
-    return place;
+
+    /** @param {Engine} engine @param {State} state @param {boolean} toFailure */
+    async sweep(engine, state, toFailure) {
+        const { desk, says } = this;
+        const { name, text } = state.held;
+        const present = state.held.seed || (await ask(engine, { read: { name, text } })).seed;
+
+        // After a run that failed, a search means another one.
+        const first = String(BigInt.asUintN(64, BigInt(present) + BigInt(toFailure && desk.verdict === 'refuted')));
+        const sweep = { of: { name, text }, first, count: toFailure ? MOST : MANY, to_failure: toFailure };
+        let runs = 0;
+        let holding = 0;
+        const reply = await ask(engine, { sweep }, ({ seed, verdict }) => {
+            runs += 1;
+            holding += Number(verdict === 'holds');
+            says.textContent = `${holding} of ${runs} seeds hold …`;
+
+            const square = { class: `square ${verdict}`, tabindex: -1, title: `seed ${seed}: ${verdict}` };
+            if (!toFailure) this.squares.append(element('button', { ...square, onclick: () => desk.reseed(seed) }));
+        });
+
+        /** @type {{ failure: import('./failures.js').Failure, runs: number, seed: string }[]} */
+        const groups = reply.failures;
+        if (toFailure && groups.length > 0) {
+            const [{ seed, failure }] = groups;
+            says.textContent = `Seed ${seed} fails: ${failureWords(failure)}.`;
+            await this.conclude(state, withText(state, text, seed));
+            return;
+        }
+
+        const failures = groups.map(({ failure, runs: count, seed }) => {
+            const see = { class: 'tool', 'data-seed': seed, onclick: () => desk.reseed(seed) };
+            const words = `In ${count} of ${runs} runs, ${failureWords(failure)}. `;
+            return element('li', {}, words, element('button', see, `See seed ${seed}`));
+        });
+        const [value, low, high] = (reply.holding ?? [0, 0, 0]).map(percent);
+        says.replaceChildren(
+            `${holding} of ${runs} seeds hold: ${value}, with 95% confidence between ${low} and ${high}.`,
+            element('ul', {}, ...failures),
+        );
+    }
+
+    /** @param {Engine} engine @param {State} state */
+    async hunt(engine, state) {
+        const { name, text } = state.held;
+        const reply = await ask(engine, { hunt: { of: { name, text }, count: HUNTED } }, ({ runs }) => {
+            this.says.textContent = `No failure in ${runs} of ${HUNTED} seeds …`;
+        });
+
+        if (reply.failure) {
+            const shrunk = await this.shrunk(engine, { name, text: reply.text, seed: reply.seed });
+            const before = { name: FAILURE, text: shrunk.text, seed: shrunk.seed };
+            this.says.replaceChildren(`${FAILURE_BESIDE} `, ...storyParts(shrunk.story));
+            await this.conclude(state, { ...state, before, story: shrunk.story });
+            return;
+        }
+
+        const head = reply.doubt
+            ? `The search is inconclusive. ${reply.doubt}`
+            : `No failure in ${reply.runs} seeds.`;
+        const lines = reply.lines.map((/** @type {string[]} */ [label, line]) =>
+            element('li', {}, ...withCode(`${label}: ${line}`)),
+        );
+        this.says.replaceChildren(...withCode(head), element('ul', {}, ...lines));
+    }
+
+    /** @param {Engine} engine @param {State} state */
+    async shrink(engine, state) {
+        const { text, seed, story } = await this.shrunk(engine, state.held);
+        if (await this.conclude(state, withText(state, text, seed))) this.says.replaceChildren(...storyParts(story));
+    }
+
+    /** @param {Engine} engine @param {import('./state.js').Held} held @returns {Promise<{ text: string, seed: string, story: string[] }>} */
+    async shrunk(engine, held) {
+        const reply = await ask(engine, { shrink: { of: requestOf(held), budget: BUDGET } }, ({ runs, left }) => {
+            this.says.textContent = `${runs} runs; left: ${left}`;
+        });
+        return { text: reply.text, seed: reply.seed, story: [shrunkSummary(reply), reply.steps] };
+    }
 }
+
+/** The engine's reason for not making a search. */
+class Refused extends Error {}
+
+/** @param {Engine} engine @param {object} request @param {(progress: any) => void} [tell] */
+async function ask(engine, request, tell) {
+    const reply = await engine.ask(request, tell);
+    if (reply.problems || reply.refused) throw new Refused(reply.refused ?? reply.problems[0].says);
+    return reply;
+}
+
+/** @type {import('./dock.js').Panel} */
+export const seeds = (desk) => new SeedsPanel(desk).element;

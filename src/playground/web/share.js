@@ -2,19 +2,19 @@
 // A scenario and its seed in the address of the page: a link is the run.
 
 /**
- * What the playground holds: a scenario with its name and seed, and its text unless it is that of the bundled one.
- * `before` is shown beside it, and `lesson` is the address of the lesson screen that led here.
- * @typedef {{ name: string, seed: string | null, text: string | null, before?: Held, lesson?: string }} Held
+ * What a link holds: a scenario with its name and seed, and its text unless it is that of the bundled one. `before` is shown
+ * beside it, with the `story` of a failure. `lesson` is the address of the lesson screen that led here.
+ * @typedef {{ name: string, seed: string | null, text: string | null, before?: Linked, story?: string[], lesson?: string }} Linked
  */
 
 /** The parameters of an address that belong to the course. */
 export const LESSON_PARAMETER = /^(lesson|route|half|part|steps|picks|try)=/;
 
-/** Returns `#play=NAME~SEED~TEXT`, with three more fields in a comparison. @param {Held} held */
+/** Returns `#play=NAME~SEED~TEXT`, with three more fields in a comparison, and then those of a story. @param {Linked} held */
 export async function addressOf(held) {
-    const fields = async (/** @type {Held} */ { name, seed, text }) => [encodeURIComponent(name).replaceAll('%2F', '/').replaceAll('~', '%7E'), seed ?? '', text === null ? '' : await packedText(text)];
-    const all = [...(await fields(held)), ...(held.before ? await fields(held.before) : [])];
-    return `#play=${all.join('~').replace(/~$/, '')}${held.lesson ? `&${held.lesson}` : ''}`;
+    const fields = async (/** @type {Linked} */ { name, seed, text }) => [encodeURIComponent(name).replaceAll('%2F', '/').replaceAll('~', '%7E'), seed ?? '', text === null ? '' : await packedText(text)];
+    const all = [...(await fields(held)), ...(held.before ? await fields(held.before) : []), ...(await Promise.all((held.story ?? []).map(packedText)))];
+    return `#play=${all.join('~').replace(/~+$/, '')}${held.lesson ? `&${held.lesson}` : ''}`;
 }
 
 /** Whether a text is a seed: a number of 64 bits. @param {string} text */
@@ -22,7 +22,7 @@ export function isSeed(text) {
     return /^\d{1,20}$/.test(text) && BigInt(text) < 1n << 64n;
 }
 
-/** What an address says, or null if it names no scenario, or is damaged. @param {string} hash @returns {Promise<Held | null>} */
+/** What an address says, or null if it names no scenario, or is damaged. @param {string} hash @returns {Promise<Linked | null>} */
 export async function heldBy(hash) {
     const [, said] = /[#&]play=([^&]*)/.exec(hash) ?? [];
     if (!said) return null;
@@ -30,7 +30,8 @@ export async function heldBy(hash) {
     const side = async (/** @type {string[]} */ [name, seed = '', packed]) => ({ name: decodeURIComponent(name), seed: isSeed(seed) ? seed : null, text: packed ? await unpackedText(packed) : null });
     const lesson = hash.slice(1).split('&').filter((part) => LESSON_PARAMETER.test(part)).join('&');
     try {
-        return { ...(await side(fields)), before: fields[3] ? await side(fields.slice(3)) : undefined, lesson };
+        const story = await Promise.all(fields.slice(6).map(unpackedText));
+        return { ...(await side(fields)), before: fields[3] ? await side(fields.slice(3)) : undefined, story, lesson };
     } catch {
         return null;
     }

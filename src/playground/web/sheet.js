@@ -1,5 +1,5 @@
 // @ts-check
-// The whole file in the editor.
+// The whole file in the editor. Each keystroke is an action.
 
 import { element } from '../../report/page/web/bus.js';
 import { Editor } from './editor.js';
@@ -11,15 +11,24 @@ export function sheet(desk) {
     let editor = null;
     /** It comes after the first run. @type {any} */
     let schema = null;
-    const draw = () => {
-        if (!schema || place.hidden) return;
-        editor ??= new Editor(place, { schema, changed: (text) => void desk.write(text) });
-        if (editor.text !== desk.held.text) editor.text = desk.held.text;
+    /** The reading whose problems the editor shows. They move with the text until the next one. @type {import('./desk.js').Reading | null} */
+    let marked = null;
+
+    function draw() {
+        // While actions wait, the editor may hold keystrokes that the state does not have yet.
+        if (!schema || place.hidden || desk.history.isApplying) return;
+        editor ??= new Editor(place, { schema, changed: (_, edit) => desk.type(edit) });
+        editor.text = desk.held.text;
+
+        const reading = desk.currentReading;
+        if (!reading || reading === marked) return;
+        marked = reading;
         editor.original = desk.came.text || null;
         editor.show(desk.problems, 'error');
-        editor.show(desk.warnings, 'warning');
-    };
-    desk.on(['text', 'problems'], draw);
+        editor.show(reading.warnings, 'warning');
+    }
+
+    desk.on(['text'], draw);
     place.addEventListener('shown', draw);
     const know = (/** @type {import('./picker.js').Catalogue} */ catalogue) => {
         schema = catalogue.schema;

@@ -22,12 +22,24 @@ export class Sketch {
         this.picture = null;
         /** @type {import('../../report/page/web/picture/clock.js').Clock | null} */
         this.clock = null;
+        /** The page whose run moves in the picture. @type {import('../../report/page/web/page.js').Page | null} */
+        this.page = null;
+    }
+
+    /** The run of an earlier state moves in the picture only until the next one has ended or was stopped. */
+    get wantedPage() {
+        return this.desk.isOutdated ? null : this.desk.page;
+    }
+
+    get isUpToDate() {
+        return this.page === this.wantedPage;
     }
 
     /** @param {import('./system.js').System} system @param {string} chosen @param {Set<string>} known the parts that were there before */
     draw(system, chosen, known) {
         const { paper, desk } = this;
-        const clock = desk.page?.clock ?? null;
+        this.page = this.wantedPage;
+        const clock = this.page?.clock ?? null;
         if (clock !== this.clock) this.controls.replaceChildren(clock ? transport(clock) : '');
         this.clock = clock;
         const adopt = (/** @type {SVGElement} */ shape, /** @type {string} */ at) => {
@@ -46,7 +58,7 @@ export class Sketch {
         const { scrollLeft, scrollTop } = paper;
         this.picture?.end();
         this.picture?.faults.remove();
-        this.picture = system.parts.length > 0 ? new Picture(desk.run, clock, { structure: system, worth, adopt }) : null;
+        this.picture = system.parts.length > 0 ? new Picture(this.page && desk.run, clock, { structure: system, worth, adopt }) : null;
         paper.replaceChildren(this.picture?.element ?? element('p', { class: 'quiet' }, 'An empty sheet. Add a store.'));
         this.picture?.element.append(this.picture.faults);
         this.picture?.fit();

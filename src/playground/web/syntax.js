@@ -192,6 +192,13 @@ export function find(root, pointer) {
     return steps.reduce((/** @type {Value | null} */ value, step) => child(value, step.replaceAll('~1', '/').replaceAll('~0', '~')), root);
 }
 
+/** Returns the digits of a seed in a text, since a number of JavaScript would round them. Without one, it is empty.
+ * @param {string} text
+ * @param {string} [pointer] */
+export function seedIn(text, pointer = '/seed') {
+    return /^\d+$/.exec(find(read(text), pointer)?.text ?? '')?.[0] ?? '';
+}
+
 /** A value and all within it, each with its path.
  * @param {Value | null} value
  * @param {(string | number)[]} [path]

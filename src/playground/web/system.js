@@ -28,3 +28,27 @@ export function systemOf(text, schema) {
 export function valueAt(file, at) {
     return at.split('/').slice(1).reduce((value, key) => value?.[key], file);
 }
+
+/**
+ * Returns the pointer to the place that the user chose in one file, after earlier actions have made another of it. Elements of
+ * lists may have moved. It returns null if one on the way is gone.
+ * @param {string} at @param {any} seen @param {any} present
+ * @returns {string | null}
+ */
+export function relocated(at, seen, present) {
+    const [, key, rest] = /^\/([^/]*)(.*)$/.exec(at) ?? [];
+    if (key === undefined || seen?.[key] === undefined) return at;
+
+    let place = key;
+    if (Array.isArray(seen)) {
+        const texts = Array.isArray(present) ? present.map((it) => JSON.stringify(it)) : [];
+        const wanted = JSON.stringify(seen[Number(key)]);
+        const found = texts[Number(key)] === wanted ? Number(key) : texts.indexOf(wanted);
+
+        // If the list is as long as before, the element was edited where it stands.
+        if (found >= 0) place = String(found);
+        else if (texts.length !== seen.length) return null;
+    }
+    const inner = relocated(rest, seen[key], present?.[place]);
+    return inner === null ? null : `/${place}${inner}`;
+}

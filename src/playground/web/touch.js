@@ -2,9 +2,10 @@
 // The Break panel: adds a fault at the instant that the page shows, and lists the faults of the file.
 
 import { element } from '../../report/page/web/bus.js';
-import { DEFAULT_LENGTH, LENGTHS, actionsOn, clockOf, fileOf, inSeconds, inject, nodesOf, startOfFault } from './faults.js';
+import { DEFAULT_LENGTH, LENGTHS, actionsOn, clockOf, fileIn, inSeconds, inject, nodesOf, startOfFault } from './faults.js';
 import { faultInWords } from './faultwords.js';
 import { splitRow } from './split.js';
+import { relocated } from './system.js';
 
 /** @param {string} label @param {() => void} [onchange] */
 const select = (label, onchange = () => {}) => /** @type {HTMLSelectElement} */ (element('select', { 'aria-label': label, onchange }));
@@ -77,16 +78,27 @@ export function touch(desk) {
     }
 
     function list() {
-        const written = fileOf(desk).faults;
+        const file = fileIn(desk.held.text);
+        const written = Array.isArray(file.faults) ? file.faults : [];
+
+        // Rows that are right stay, so that a click on one is not lost.
+        const listed = [...faults.children].map((item) => item.getAttribute('data-fault'));
+        if (`[${listed}]` === JSON.stringify(written)) return;
+
         const row = (/** @type {any} */ fault, /** @type {number} */ index) => {
             const words = faultInWords(fault);
             const remove = () => {
                 faults.focus({ preventScroll: true });
-                void desk.change([{ at: `/faults/${index}` }]);
+                item.remove();
+                void desk.change(({ text }) => {
+                    const at = relocated(`/faults/${index}`, file, fileIn(text));
+                    return at ? [{ at }] : [];
+                });
             };
-            return element('li', {}, `${words} `, element('button', { class: 'tool', 'aria-label': `Remove: ${words}`, onclick: remove }, '✕'));
+            const item = element('li', { 'data-fault': JSON.stringify(fault) }, `${words} `, element('button', { class: 'tool', 'aria-label': `Remove: ${words}`, onclick: remove }, '✕'));
+            return item;
         };
-        faults.replaceChildren(...(Array.isArray(written) ? written : []).map(row));
+        faults.replaceChildren(...written.map(row));
     }
 
     desk.on(['page'], follow);

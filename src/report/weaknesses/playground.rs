@@ -17,6 +17,7 @@ pub fn labelled_review_document(review: &Review, name: &str) -> Value {
     let mut document = review_document(review, name);
     document["answers_html"] = page::answers(review).into();
     document["matrix_html"] = page::matrix::tables(review).into();
+    document["experiments_made"] = review.experiments.iter().filter(|report| report.was_made()).count().into();
 
     // Scenarios are texts here, because a seed may not fit into a number of JavaScript.
     for (place, finding) in review.findings.iter().enumerate() {

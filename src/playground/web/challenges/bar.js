@@ -64,11 +64,11 @@ export class ChallengeBar {
         const tools = [barButton('hint', 'Hint', () => this.toggleHint()), this.giveUpButton, barButton('reset', 'Start over', () => void desk.write(this.challenge?.text ?? desk.held.text)), barButton('all', 'All challenges', () => openChallenges(desk))];
         this.element = element('section', { class: 'challenge', 'aria-label': 'The challenge', hidden: true }, this.task, this.goals, element('div', { class: 'judging' }, this.judgeButton, this.seeds), this.result, element('div', { class: 'helps' }, ...tools));
         hand.addEventListener('system', () => this.draw());
-        desk.on(['busy', 'text', 'problems', 'reviewed'], () => this.draw());
+        desk.on(['text', 'reviewed'], () => this.draw());
         desk.on(['page'], () => {
             this.draw();
             // A challenge that was just opened has nothing to undo or redo.
-            if (this.challenge && !desk.isChanged && desk.past.length + desk.future.length === 0) desk.tell('build');
+            if (this.challenge && !desk.isChanged && desk.history.past.length + desk.history.future.length === 0) desk.tell('build');
         });
     }
 
@@ -89,6 +89,7 @@ export class ChallengeBar {
     }
 
     async judge() {
+        await this.desk.applied();
         const { challenge, text, hand: { system } } = this;
         if (!challenge || !system || this.isJudging || this.obstacle(challenge, system)) return;
         if (challenge.isReviewed) return this.desk.tell('review');
@@ -118,9 +119,10 @@ export class ChallengeBar {
 
     draw() {
         const { challenge, hand } = this;
-        if (hand.text !== this.text) {
+        const { text } = this.desk.held;
+        if (text !== this.text) {
             this.engine?.stop();
-            Object.assign(this, { text: hand.text, trials: [], isJudging: false, wantsHint: false, failure: '' });
+            Object.assign(this, { text, trials: [], isJudging: false, wantsHint: false, failure: '' });
         }
         this.element.hidden = !challenge || !hand.system;
         this.element.parentElement?.classList.toggle('in-challenge', !this.element.hidden);
@@ -132,7 +134,7 @@ export class ChallengeBar {
         const price = priceOf(hand.system);
         this.task.replaceChildren(element('h2', {}, title), element('p', {}, story));
         this.goals.replaceChildren(...challenge.goals.map((goal) => this.goal(goal, obstacle !== '')), goalRow('budget', price <= challenge.budget, `At most $${challenge.budget} a month`, `$${price}`));
-        if (challenge.isReviewed) this.goals.prepend(goalRow('review', this.review ? this.review.verdict === 'holds' : undefined, 'A review finds no weakness', ''));
+        if (challenge.isReviewed) this.goals.prepend(goalRow('review', this.desk.review ? this.desk.review.verdict === 'holds' : undefined, 'A review finds no weakness', ''));
         this.judgeButton.textContent = challenge.isReviewed ? 'Find weaknesses' : `Test ${SEEDS} runs`;
         this.seeds.hidden = challenge.isReviewed === true;
         this.goals.lastElementChild?.setAttribute('title', PRICE_LIST);
@@ -163,14 +165,9 @@ export class ChallengeBar {
         return { verdict: flaw ? 'refuted' : verdict, says: answerText(outcome(run, { met })) };
     }
 
-    /** The review of the present design, if there is one. */
-    get review() {
-        return this.desk.held.text === this.text ? this.desk.review : null;
-    }
-
     /** Returns the line below the goals of a challenge that a review judges. @param {Challenge} challenge @param {System} system */
     reviewResult(challenge, system) {
-        const { review } = this;
+        const { review } = this.desk;
         const unmet = review?.questions.filter(({ answer }) => answer === 'no').map(({ question }) => question) ?? [];
         const hint = this.wantsHint ? challenge.hint(system, unmet) : '';
         return review ? [element('strong', {}, reviewSentence(review)), ` ${judgeReview(challenge, system, review) || hint}`] : [hint].filter(Boolean);
@@ -179,7 +176,7 @@ export class ChallengeBar {
     /** The checks of the run on the page, if that is a run of the present design. */
     get checks() {
         const { desk } = this;
-        return desk.held.text === this.text ? desk.page?.runs.at(-1)?.checks : undefined;
+        return desk.isCurrent ? desk.page?.runs.at(-1)?.checks : undefined;
     }
 
     /** Shows a goal over the judged runs, or else in the run on the page. @param {import('./list.js').Goal} goal @param {boolean} isVoid */

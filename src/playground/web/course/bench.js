@@ -5,6 +5,7 @@
 import { element } from '../../../report/page/web/bus.js';
 import { Desk } from '../desk.js';
 import { packedText, unpackedText } from '../share.js';
+import { withText } from '../state.js';
 
 /** @typedef {import('../../../report/page/web/model.js').Run} Run */
 
@@ -24,9 +25,10 @@ export class Bench extends Desk {
     }
 
     /** @param {string} name @param {string} text @param {import('./measure.js').Measure[]} measures */
-    load(name, text, measures) {
+    async load(name, text, measures) {
         this.taskMeasures = measures;
-        return this.play({ name, text });
+        this.begin({ name, text });
+        await this.settled();
     }
 
     /** Returns those of the task, and the cost of a fault that the learner adds. Such a fault does not extend the period that is measured. */
@@ -47,12 +49,13 @@ export class Bench extends Desk {
 
     /** Repeats the changes that an address holds. Returns false if they cannot be run. @param {string} packed */
     async restore(packed) {
-        const before = this.held;
-        const text = await unpackedText(packed).catch(() => '');
-        // The learner may have left the screen in the meantime.
-        if (!text || !this.page || this.held !== before || !(await this.play({ ...before, text }))) return false;
-        this.remember(before);
-        return true;
+        const text = unpackedText(packed).catch(() => '');
+        const isRestored = await this.apply(async (state) => {
+            const { problems } = await this.reader.ask({ read: { name: state.held.name, text: await text } });
+            return problems ? null : withText(state, await text);
+        });
+        await this.settled();
+        return isRestored;
     }
 
     /** Cancels its run and forgets its scenario. Without a page the Break menu does not open. */
@@ -61,6 +64,7 @@ export class Bench extends Desk {
         this.reset();
         this.latest = [];
         this.tell('page');
+        this.announce();
     }
 
     /** @param {Run[]} runs @param {import('../desk.js').Touched | null} touched */
@@ -80,11 +84,11 @@ export class Bench extends Desk {
 /** Returns the buttons that take back the last change, or all of them. @param {Bench} bench */
 export function undoButtons(bench) {
     const undo = element('button', { class: 'tool', 'data-course': 'undo', onclick: () => bench.undo() }, 'Undo');
-    const reset = element('button', { class: 'tool', 'data-course': 'reset', onclick: () => bench.isChanged && bench.write(bench.came.text) }, 'Reset');
+    const reset = element('button', { class: 'tool', 'data-course': 'reset', onclick: () => bench.write(bench.came.text) }, 'Reset');
     // Not `disabled`: a button would lose the focus.
-    bench.on(['text', 'page'], () => {
-        undo.setAttribute('aria-disabled', String(bench.past.length === 0));
-        reset.setAttribute('aria-disabled', String(!bench.isChanged));
+    bench.on(['busy'], () => {
+        undo.setAttribute('aria-disabled', String(!bench.history.canUndo));
+        reset.setAttribute('aria-disabled', String(!bench.isChanged && !bench.history.isApplying));
     });
     return element('div', { class: 'lesson-undo' }, undo, reset);
 }

@@ -13,8 +13,8 @@ import { Bench, undoButtons } from './bench.js';
 import { Runner, sideOf } from './runner.js';
 import { definitions, feedback, numbers, playedNumbers, predictions, progress, seedSquares } from './screens.js';
 import { Stage } from './stage.js';
-import { endsWithChallenge, moved, queryOf, sandboxCount, screensOf, shownNumber, variantsOf, withSettings } from './syllabus.js';
-import { TaskJudge, changesFor, variantOfTask } from './task.js';
+import { endsWithChallenge, moved, positionIn, queryOf, sandboxCount, screensOf, shownNumber, variantsOf, withSettings } from './syllabus.js';
+import { TaskJudge, isSetTo, variantOfTask } from './task.js';
 import { newTerms } from './terms.js';
 
 /**
@@ -47,6 +47,11 @@ const screenAt = (/** @type {Position} */ position) => screensOf(position)[posit
 
 const isSandbox = (/** @type {Position} */ { step, part }) => step === 0 && part > 0;
 
+const placeOf = (/** @type {Position} */ { step, part }) => `${step}.${part}`;
+
+/** The part that stands for the last step of a narration, until its steps are known. */
+const LAST_STEP = Number.MAX_SAFE_INTEGER;
+
 const endingAt = (/** @type {Position} */ position) => (endsWithChallenge(position) ? ENDINGS.challenge : ENDINGS.plain);
 
 export class Course {
@@ -69,6 +74,10 @@ export class Course {
         this.results = [];
         /** Counts the screens, so that a run which ends late does not draw over a newer one. */
         this.turn = 0;
+        /** The text of the task's scenario whose goals are shown. */
+        this.judged = '';
+        /** What the learner has tried on each screen of a lesson, so that it is there again after Back and Next. @type {WeakMap<object, Map<string, string>>} */
+        this.tries = new WeakMap();
         this.noticeTimer = 0;
         this.title = element('button', { class: 'lesson-title', title: 'All lessons and scenarios', onclick: openContents });
         this.progress = element('span', { class: 'lesson-where' });
@@ -96,16 +105,18 @@ export class Course {
         this.controls.addEventListener('click', (event) => this.releaseControl(event));
         this.bench.on(['page'], () => this.showPlayed());
         this.bench.on(['busy'], () => this.element.classList.toggle('is-running', this.bench.busy));
-        this.bench.on(['problems'], () => this.notify(this.bench.failure));
+        this.bench.on(['text'], () => this.followTask());
+        this.bench.on(['failure'], () => this.notify(this.bench.failure));
         desk.on(['opened'], () => this.hide());
-        desk.on(['problems'], () => this.notify(desk.failure));
+        desk.on(['failure'], () => this.notify(desk.failure));
         this.element.addEventListener('break', (event) => event.defaultPrevented || this.notify(NOT_HERE));
         document.addEventListener('keydown', (event) => this.press(event));
     }
 
-    /** Shows a screen as a new entry of the browser's history. @param {Position} position */
-    async go(position) {
-        await this.desk.keepAddress();
+    /** Shows a screen as a new entry of the browser's history. @param {Position} wanted */
+    async go(wanted) {
+        const position = { ...wanted, tried: wanted.tried || this.tries.get(wanted.lesson)?.get(placeOf(wanted)) };
+        await Promise.all([this.desk.keepAddress(), this.bench.applied().then(() => this.keepChanges())]);
         history.pushState(null, '', `#${queryOf(position)}`);
         await this.show(position);
     }
@@ -118,6 +129,7 @@ export class Course {
         this.judge.stop();
         this.isReminded = false;
         this.sandbox = null;
+        this.judged = '';
         this.position = position;
         this.element.hidden = false;
         this.element.dispatchEvent(new Event('shown'));
@@ -129,7 +141,7 @@ export class Course {
             this.drawFrame(position);
             const { tried } = position;
             await this.drawScreen(position, turn);
-            if (tried && turn === this.turn && this.bench.page && !(await this.bench.restore(tried))) notice = CHANGES_DAMAGED;
+            if (tried && turn === this.turn && !(await this.restore(tried))) notice = CHANGES_DAMAGED;
         } catch (error) {
             notice = `This lesson cannot run. ${error}`;
             if (turn === this.turn) this.drawFrame(position);
@@ -137,9 +149,16 @@ export class Course {
         if (turn !== this.turn) return;
         this.notify(notice);
         this.element.setAttribute('aria-busy', 'false');
-        if (this.bench.page) void this.keepChanges();
+        this.followTask();
+        void this.keepChanges();
         // If this fails, it fails again and is reported when that screen is shown.
         for (const next of [this.following(position), moved(position, 1)]) if (next) this.resultsFor(next).catch(() => {});
+    }
+
+    /** Repeats what an address says was tried on this screen. Returns false if that cannot be run. @private @param {string} tried */
+    async restore(tried) {
+        if (this.sandbox) return this.sandbox.restore(tried);
+        return !this.bench.page || this.bench.restore(tried);
     }
 
     /** Shows a notice over the picture for a while. @private @param {string} text */
@@ -228,7 +247,11 @@ export class Course {
     async drawSandbox({ lesson: { sandboxes = [] }, part }) {
         const sandbox = new Sandbox(this.sandboxRunner, sandboxes[part - 1]);
         this.sandbox = sandbox;
-        sandbox.addEventListener('change', () => this.sandbox === sandbox && this.showTaskSentence(sandbox.task, sandbox.isSolved));
+        sandbox.addEventListener('change', () => {
+            if (this.sandbox !== sandbox) return;
+            this.showTaskSentence(sandbox.task, sandbox.isSolved);
+            void this.keepChanges();
+        });
         this.showTaskSentence(sandbox.task, false);
         this.offer('Solution', () => sandbox.showSolution());
 
@@ -241,16 +264,24 @@ export class Course {
     async drawTask(position, turn) {
         const { lesson: { task, aliases }, part, tried } = position;
         if (!task) return;
-        if (part === 0) this.offer('Solution', () => this.go({ ...position, part: 1, tried: '' }));
+        if (part === 0) this.offerSolution(position);
 
         const text = await this.runner.text(variantOfTask(task), aliases);
         if (turn !== this.turn) return;
         this.sentence.textContent = part > 0 ? task.found : task.says;
         if (part > 0) this.sentence.dataset.heading = task.impossible ? 'No solution' : 'Solution';
         this.stage.clear();
-        if (await this.bench.load(task.scenario, text, task.measures)) this.input.replaceChildren(this.controls, this.menu);
-        else if (this.bench.failure) throw new Error(this.bench.failure);
-        if (part > 0 && !tried && turn === this.turn) await this.bench.change(changesFor(this.bench.controls, task.solution));
+        await this.bench.load(task.scenario, text, task.measures);
+        if (turn !== this.turn) return;
+        if (!this.bench.page) throw new Error(this.bench.failure || this.bench.problems[0]?.says);
+
+        this.input.replaceChildren(this.controls, this.menu);
+        if (part > 0 && !tried) await this.bench.setControls(task.solution);
+    }
+
+    /** @private @param {Position} position */
+    offerSolution(position) {
+        this.offer('Solution', () => this.go({ ...position, part: 1, tried: '' }));
     }
 
     /** @private @param {Position} position */
@@ -261,6 +292,10 @@ export class Course {
 
         // A narration begins with its first deciding step. A link to any other step that decides nothing shows all steps.
         const deciding = shownSteps(script, false).map(({ place }) => place + 1);
+        if (position.part === LAST_STEP) {
+            position.part = deciding[deciding.length - 1];
+            history.replaceState(null, '', `#${queryOf(position)}`);
+        }
         position.part = position.part === 1 && !position.showsAll ? deciding[0] : Math.min(position.part, script.steps.length);
         const showsAll = (position.showsAll ||= !deciding.includes(position.part));
 
@@ -294,28 +329,62 @@ export class Course {
         const shown = element('div', { class: 'task-run' }, element('span', {}, 'In the run below:'), playedNumbers(latest, this.position.lesson.task.measures, ownFaults));
         this.figures.replaceChildren(this.judge.element, shown);
         void this.judgeTask(this.position);
-        // While the screen loads, the address may hold changes that have yet to be run.
-        if (this.element.getAttribute('aria-busy') === 'false') void this.keepChanges();
+    }
+
+    /** Takes back what the screen says about an earlier setting of a task, and puts the present one into the address. @private */
+    followTask() {
+        const { position, bench } = this;
+        const task = position?.lesson.task;
+        if (!position || !task || !bench.page || this.isLoading) return;
+
+        // The screen of the solution becomes that of the task again.
+        if (position.part > 0 && bench.isValid && bench.isCurrent && (bench.isBroken || !isSetTo(bench.controls, task.solution))) {
+            position.part = 0;
+            this.offerSolution(position);
+            void this.judgeTask(position);
+        }
+        if (this.judged !== bench.held.text) {
+            this.judged = '';
+            this.judge.stop();
+            if (position.part === 0) this.showTaskSentence(task, false);
+        }
+        void this.keepChanges();
+    }
+
+    /** While a screen loads, the address may hold changes that have yet to be run. @private */
+    get isLoading() {
+        return this.element.getAttribute('aria-busy') === 'true';
     }
 
     /** Closes the task with its sentence while the learner's setting meets all goals. @private @param {Position} position */
     async judgeTask(position) {
         const { task } = position.lesson;
         if (!task) return;
-        const show = (/** @type {boolean} */ isSolved) => this.position === position && position.part === 0 && this.showTaskSentence(task, isSolved);
+        const { text } = this.bench.held;
+        this.judged = text;
+
+        const show = (/** @type {boolean} */ isSolved) => this.position === position && position.part === 0 && this.judged === text && this.showTaskSentence(task, isSolved);
         show(false);
         // A fault of the learner's own can meet a goal by keeping the requests away.
-        if ((await this.judge.judge(task, this.bench.held.text)) && !this.bench.isBroken) show(true);
+        if ((await this.judge.judge(task, text)) && !this.bench.isBroken) show(true);
     }
 
-    /** Puts the changes of a task into the address. @private */
+    /** Puts the changes of a task, or the actions of a sandbox, into the address. @private */
     async keepChanges() {
-        const { turn, bench } = this;
+        const { position, turn, bench, sandbox } = this;
         const { held } = bench;
-        const tried = await bench.packed();
-        if (!this.position || turn !== this.turn || held !== bench.held) return;
-        this.position.tried = tried;
-        history.replaceState(null, '', `#${queryOf(this.position)}`);
+        if (!position || this.isLoading || !(sandbox || bench.page)) return;
+        const tried = sandbox ? sandbox.packed : await bench.packed();
+        if (turn !== this.turn || held !== bench.held) return;
+
+        position.tried = tried;
+        const isSolution = !sandbox && position.part > 0;
+        if (!isSolution) this.tries.set(position.lesson, (this.tries.get(position.lesson) ?? new Map()).set(placeOf(position), tried));
+
+        // The user may just have entered another address, whose screen is not shown yet.
+        const addressed = location.hash.includes('play=') ? null : positionIn(location.hash);
+        const address = `#${queryOf(position)}`;
+        if (addressed?.lesson === position.lesson && addressed.step === position.step && location.hash !== address) history.replaceState(null, '', address);
     }
 
     /** @private @param {number} experiment @param {number} choice */
@@ -335,7 +404,7 @@ export class Course {
 
     /** @private @param {1 | -1} by */
     move(by) {
-        if (!this.position || this.element.getAttribute('aria-busy') === 'true') return;
+        if (!this.position || this.isLoading) return;
         const { position } = this;
         if (by > 0 && this.awaitsPrediction()) {
             this.isReminded = true;
@@ -364,13 +433,16 @@ export class Course {
     /** Returns where Next leads. @private @param {Position} position */
     following(position) {
         const part = this.partsOf(position).find((part) => part > position.part);
-        return part ? { ...position, part } : moved(position, 1);
+        return part ? { ...position, part, tried: '' } : moved(position, 1);
     }
 
     /** Returns where Back leads. @private @param {Position} position */
     preceding(position) {
-        if (position.part === 0) return moved(position, -1);
-        return { ...position, part: this.partsOf(position).findLast((part) => part < position.part) ?? 0, tried: '' };
+        if (position.part > 0) return { ...position, part: this.partsOf(position).findLast((part) => part < position.part) ?? 0, tried: '' };
+
+        const previous = moved(position, -1);
+        const isNarrated = previous && screenAt(previous).kind === 'result' && this.partsOf(previous).length > 0;
+        return isNarrated ? { ...previous, part: LAST_STEP } : previous;
     }
 
     /** Takes the focus from a control that a pointer has used, so that the arrow keys turn the page again. @private @param {MouseEvent} event */
@@ -396,13 +468,16 @@ export class Course {
     async explore() {
         const { position, desk, bench } = this;
         if (!position) return;
+        await bench.applied();
+        await this.keepChanges();
+
         const { kind, index } = screenAt(position);
         const [side, before] = variantsOf(position.lesson.experiments[index]).map(sideOf).reverse();
         const shrunk = kind === 'result' && position.part > 0 ? this.results[0] : undefined;
-        if (this.sandbox) await desk.openSides({ name: 'sandbox', text: this.sandbox.text }, null, queryOf(position));
-        else if (kind === 'task') await desk.openSides({ ...bench.held, name: position.lesson.task?.scenario ?? '', text: bench.held.text || undefined }, null, queryOf(position));
-        else if (shrunk) await desk.openSides({ name: side.name, text: JSON.stringify(shrunk.file, null, 2), seed: String(shrunk.run.seed) }, null, queryOf(position));
-        else await desk.openSides(side, kind === 'result' ? (before ?? null) : null, queryOf(position));
+        if (this.sandbox) await desk.openSides({ name: 'sandbox', text: await this.sandbox.file() }, null, { lesson: queryOf(position) });
+        else if (kind === 'task') await desk.openSides({ ...bench.held, name: position.lesson.task?.scenario ?? '', text: bench.held.text || undefined }, null, { lesson: queryOf(position) });
+        else if (shrunk) await desk.openSides({ name: side.name, text: JSON.stringify(shrunk.file, null, 2), seed: String(shrunk.run.seed) }, null, { lesson: queryOf(position) });
+        else await desk.openSides(side, kind === 'result' ? (before ?? null) : null, { lesson: queryOf(position) });
         if (kind !== 'intro' && kind !== 'predict') desk.page?.tell(true);
     }
 }

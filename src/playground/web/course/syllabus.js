@@ -38,7 +38,7 @@ import workshop from '../../../course/workshop.json';
  * Where a learner is. `step` counts the screens from 0. `part` is 0 for the screen itself; after a result it counts the steps of the
  * narration, after an introduction the tasks in the sandbox, and 1 is the solution of a task. With `showsAll`, a narration has all its
  * steps and not only the deciding ones. `route` is null in the whole course, and `picks` holds the predictions in this lesson by
- * experiment. `tried` is the packed scenario of a task in which something was changed.
+ * experiment. `tried` is the packed scenario of a task in which something was changed, or the packed actions of a sandbox.
  * @typedef {{ lesson: Lesson, step: number, part: number, route: Route | null, picks: (number | null)[], tried?: string, showsAll?: boolean }} Position
  */
 

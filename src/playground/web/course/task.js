@@ -25,9 +25,9 @@ function hypothesisOf({ goals }) {
 /** Returns the scenario of a task, with its goals as the hypothesis. @param {Task} task @returns {import('./syllabus.js').Variant} */
 export const variantOfTask = (task) => ({ scenario: task.scenario, set: { ...task.set, '/hypothesis': hypothesisOf(task) } });
 
-/** Returns the changes that set some controls. @param {import('../desk.js').Control[]} controls @param {Record<string, string>} labels by the name of the control */
-export function changesFor(controls, labels) {
-    return controls.flatMap(({ name, states }) => states.find(({ label }) => label === labels[name])?.changes ?? []);
+/** Whether some controls have these settings. @param {import('../desk.js').Control[]} controls @param {Record<string, string>} labels by the name of the control */
+export function isSetTo(controls, labels) {
+    return controls.every(({ name, states, now }) => !(name in labels) || states[now]?.label === labels[name]);
 }
 
 /**

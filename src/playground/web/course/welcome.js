@@ -6,9 +6,13 @@ import { BLANK } from '../acts.js';
 import { openChallenges } from '../challenges/picker.js';
 import { Sandbox } from '../sandbox/sandbox.js';
 import { download } from '../share.js';
+import { keepCourse } from './own.js';
 import { COURSE, LESSONS, ROUTES, WORKSHOP, routeSummary, startOf, useCourse } from './syllabus.js';
 
 const WHAT_THIS_IS = 'Partita simulates distributed systems in your browser. Predict what a crash or a partition does, watch it happen, and change the design until it holds.';
+
+/** The address of the first screen, once the learner has acted in its sandbox. */
+export const ACTIONS_IN_ADDRESS = /^#try=([\d-]+)$/;
 
 export class Welcome {
     /**
@@ -28,7 +32,7 @@ export class Welcome {
         this.prompt = element('p', { class: 'welcome-prompt', 'aria-live': 'polite' });
         this.file = /** @type {HTMLInputElement} */ (element('input', { type: 'file', accept: picker.file.accept, hidden: true, onchange: () => this.readChosen() }));
         desk.on(['opened'], () => this.hide());
-        desk.on(['problems'], () => !this.element.hidden && desk.failure && this.show([desk.failure]));
+        desk.on(['failure'], () => !this.element.hidden && desk.failure && this.show([desk.failure]));
         course.element.addEventListener('shown', () => this.hide());
     }
 
@@ -73,6 +77,19 @@ export class Welcome {
             element('p', { class: 'welcome-teachers' }, 'For teachers:', open, this.file, save, save && 'Only “partita validate” checks its answers.'),
         );
         this.element.hidden = false;
+
+        const tried = ACTIONS_IN_ADDRESS.exec(location.hash)?.[1];
+        if (tried && tried !== this.sandbox?.packed) void this.sandbox?.restore(tried);
+        else this.keepActions();
+    }
+
+    /** Puts the actions of the sandbox into the address. @private */
+    keepActions() {
+        const hash = COURSE.sandbox && this.sandbox?.packed ? `#try=${this.sandbox.packed}` : '';
+
+        // The user may just have entered another address, whose screen is not shown yet.
+        const isOwn = !this.element.hidden && (!location.hash || ACTIONS_IN_ADDRESS.test(location.hash));
+        if (isOwn && hash !== location.hash) history.replaceState(null, '', location.pathname + location.search + hash);
     }
 
     /** Returns the sandbox with its task. @private @param {import('../sandbox/sandbox.js').SandboxTask} task @param {HTMLElement} beside */
@@ -84,6 +101,7 @@ export class Welcome {
             sandbox.addEventListener('change', () => {
                 words.textContent = sandbox.isSolved ? task.found : task.says;
                 words.classList.toggle('is-solved', sandbox.isSolved);
+                this.keepActions();
             });
 
             this.prompt.replaceChildren(words, help);
@@ -117,9 +135,18 @@ export class Welcome {
             return this.go([`${name} was not opened.`, ...lines]);
         }
 
+        await this.desk.keepAddress();
+        const hash = keepCourse(name, course);
+        this.use(course);
+        if (hash) location.hash = hash;
+        else this.show();
+    }
+
+    /** Replaces the course. @param {typeof COURSE} course */
+    use(course) {
+        if (course === COURSE) return;
         useCourse(course);
         this.picker.listCourse();
-        return this.go();
     }
 
     /** Downloads this page with the course inside. @private */

@@ -5,6 +5,7 @@ import { element, withCode } from '../../../report/page/web/bus.js';
 import { readDocument } from '../../../report/page/web/model.js';
 import { Stage } from '../course/stage.js';
 import { Stopped } from '../engine.js';
+import { fileIn } from '../faults.js';
 import { Remedies } from '../remedies.js';
 import { pagePart, paragraph } from './result.js';
 
@@ -134,7 +135,8 @@ export class Evidence {
 
     /** @private */
     async searchRemedies() {
-        const found = this.finding && (await this.remedies.search(this.sideOf(this.finding.scenario)));
+        const found =
+            this.finding && (await this.remedies.search({ ...this.sideOf(this.finding.scenario), seed: '' }));
         if (found?.unreplicated && !this.element.querySelector('.review-replicate'))
             this.remedies.closing.append(' ', this.replicationButton(found.unreplicated));
     }
@@ -150,7 +152,7 @@ export class Evidence {
      * @private @param {string} store
      */
     replicationButton(store) {
-        if (!JSON.parse(this.desk.held.text).services?.[store]?.single) return '';
+        if (!fileIn(this.desk.held.text).services?.[store]?.single) return '';
 
         const changes = [
             { at: `/services/${store}/raft`, value: { replicas: 3 } },

@@ -6,11 +6,13 @@ import { challengeOf } from '../challenges/list.js';
 import { judgeReview } from '../challenges/reviewed.js';
 import { isOver } from '../challenges/wins.js';
 import { Stopped } from '../engine.js';
+import { fileIn } from '../faults.js';
 import { Schema } from '../schema.js';
+import { isSameScenario, requestOf, withText } from '../state.js';
 import { systemOf } from '../system.js';
-import { changeList, repairsWithout } from './changes.js';
+import { changeList, isIntact, madeRepairs } from './changes.js';
 import { Evidence } from './evidence.js';
-import { goalsForm } from './goals.js';
+import { goalsForm, showGoals } from './goals.js';
 import { openFindings, pagePart, reviewSentence } from './result.js';
 
 const INTRODUCTION =
@@ -21,7 +23,8 @@ const UNDONE = 'A change was undone, so the answers are unknown until the next r
 /**
  * @typedef {import('./result.js').Review} Review
  * @typedef {import('./result.js').Finding} Finding
- * @typedef {import('./changes.js').Repair} Repair
+ * @typedef {import('./changes.js').MadeRepair} MadeRepair
+ * @typedef {import('../state.js').Held} Held
  */
 
 /** @param {import('../remedies.js').Edit[]} edits */
@@ -35,15 +38,17 @@ class ReviewPanel {
         this.engine = null;
         /** @type {Schema | null} */
         this.schema = null;
-        /** The text of the design that the panel shows. @type {string | null} */
+        /** The design that the results of the panel are about. @type {Held | null} */
         this.design = null;
         /** Whether the user has asked for a review of this scenario, so that each change gets a new one. */
         this.isWanted = false;
         this.isSearching = false;
         /** Whether the panel is itself changing the design. */
         this.isEditing = false;
-        /** The last repair, with the text from which it began. @type {(import('./changes.js').RepairedDesign & { original: string }) | null} */
+        /** The result of the last repair. @type {import('./changes.js').RepairedDesign | null} */
         this.repaired = null;
+        /** The repairs that the buttons of the list refer to. @type {MadeRepair[]} */
+        this.listed = [];
 
         this.goals = element('div', {});
         this.button = element('button', { class: 'review-start', onclick: () => this.toggle() });
@@ -70,14 +75,18 @@ class ReviewPanel {
         this.element = element('div', { class: 'design-review' }, summary, this.evidence.element);
 
         this.element.addEventListener('shown', () => this.follow());
-        desk.on(['text', 'problems'], () => this.follow());
+        desk.on(['text'], () => this.follow());
         desk.on(['opened', 'hidden'], () => this.reset());
-        desk.on(['undone'], () => this.design !== null && this.forget(UNDONE));
+        desk.on(['undone'], () => this.isWanted && !this.isCurrent && this.forget(UNDONE));
         desk.on(['start-review'], () => void this.search());
     }
 
     get challenge() {
         return challengeOf(this.desk.held.name);
+    }
+
+    get isCurrent() {
+        return isSameScenario(this.design, this.desk.design);
     }
 
     /** Ends all searches, and forgets their results. */
@@ -87,7 +96,6 @@ class ReviewPanel {
         this.isWanted = this.challenge?.isReviewed ?? false;
         this.evidence.show(element('p', { class: 'quiet' }, INTRODUCTION));
         this.results.replaceChildren();
-        this.listChanges(null);
         this.say('');
     }
 
@@ -95,30 +103,27 @@ class ReviewPanel {
     forget(reason) {
         this.reset();
         this.desk.reviewed = null;
-        this.design = this.desk.held.text;
+        this.design = this.desk.design;
         this.say(reason);
     }
 
     /** Brings the panel up to date with the design, if it is visible. */
     follow() {
         const { desk } = this;
-        if (this.element.hidden || !desk.page || desk.problems.length > 0) return;
-        this.drawGoals();
-        if (this.isEditing || this.design === desk.held.text) return;
+        if (this.element.hidden || desk.history.isApplying || !desk.page || desk.problems.length > 0) return;
+        if (desk.isValid) this.drawGoals();
+        this.listChanges();
+        if (this.isEditing || this.isCurrent) return;
 
-        if (!this.isWanted) this.reset();
+        if (!this.isWanted) this.forget('');
         // In a challenge the load and the goals are fixed, so any two designs can be compared.
         else void this.search(this.challenge ? 'Your change' : '');
     }
 
     drawGoals() {
         const { desk } = this;
-        const focused = document.activeElement?.getAttribute('data-goal-field');
-        const { hypothesis = {} } = JSON.parse(desk.held.text);
-        this.goals.replaceChildren(
-            goalsForm(hypothesis, challengeOf(desk.held.name) ? null : (change) => void desk.change([change])),
-        );
-        /** @type {HTMLElement | null} */ (this.goals.querySelector(`[data-goal-field="${focused}"]`))?.focus();
+        const { hypothesis = {} } = fileIn(desk.held.text);
+        showGoals(this.goals, goalsForm(hypothesis, this.challenge ? null : (changes) => void desk.change(changes)));
     }
 
     /** @param {string} says @param {string} [state] `searching`, or the verdict of a review */
@@ -139,6 +144,7 @@ class ReviewPanel {
 
     toggle() {
         if (!this.isSearching) {
+            this.desk.fail('');
             void this.search();
             return;
         }
@@ -147,24 +153,23 @@ class ReviewPanel {
         const { review } = this.desk;
         this.forget('Stopped.');
         if (!review) return;
-        this.draw(review, 'Stopped.');
+        this.draw(review, this.desk.design, 'Stopped.');
         this.evidence.showAnswers(review);
     }
 
     /** Makes a long request and shows its progress. Returns null if it was stopped or has failed. @param {'review' | 'repair'} task */
     async ask(task) {
         const { desk } = this;
-        // A challenge cannot be won by the choice of a seed.
-        const held = this.challenge ? { ...desk.held, seed: '1' } : desk.held;
+        const { design } = desk;
         this.isWanted = true;
-        this.design = held.text;
+        this.design = design;
         if (this.evidence.element.contains(document.activeElement)) this.button.focus();
         this.say('Running the design without a fault …', 'searching');
         this.bar.removeAttribute('value');
         this.engine ??= desk.engine.twin();
 
         try {
-            const reply = await this.engine.ask({ [task]: held }, ({ done, total, says }) => {
+            const reply = await this.engine.ask({ [task]: requestOf(design) }, ({ done, total, says }) => {
                 if (!this.isSearching) return;
                 this.status.textContent = `${says} …`;
                 this.bar.setAttribute('value', String(done / Math.max(total, 1)));
@@ -172,7 +177,7 @@ class ReviewPanel {
             if (reply.problems) throw new Error(reply.problems[0].says);
 
             // The user may have changed the design in another panel meanwhile.
-            if (desk.held.text === held.text) return reply;
+            if (isSameScenario(desk.design, design)) return reply;
             this.say('');
             this.design = null;
         } catch (error) {
@@ -185,29 +190,28 @@ class ReviewPanel {
     async search(change = '') {
         const earlier = this.desk.reviewed;
         const watched = this.evidence.finding;
-        if (this.repaired?.text !== this.desk.held.text) this.listChanges(null);
         this.evidence.show();
 
         /** @type {Review | null} */
         const review = await this.ask('review');
         if (!review) return;
-        this.draw(review);
+        this.draw(review, this.desk.design);
 
         const open = openFindings(review);
         const gone = (earlier ? openFindings(earlier.review) : []).filter(({ id }) =>
             review.findings.every((it) => it.id !== id || it.level === 'note'),
         );
         if (change && earlier && gone.length > 0)
-            this.evidence.showComparison(gone.find((it) => it === watched) ?? gone[0], earlier.design, change);
+            this.evidence.showComparison(gone.find((it) => it === watched) ?? gone[0], earlier.of.text, change);
         else if (open.length > 0) this.showFinding(open[0]);
         else this.evidence.showAnswers(review);
     }
 
-    /** Changes the design without the review that follows other changes. @template T @param {() => Promise<T>} act */
-    async edit(act) {
+    /** Applies an action without the review that follows other changes. @param {import('../state.js').Action} action */
+    async edit(action) {
         this.isEditing = true;
         try {
-            return await act();
+            return await this.desk.apply(action);
         } finally {
             this.isEditing = false;
         }
@@ -215,79 +219,83 @@ class ReviewPanel {
 
     /** @param {import('../desk.js').Change[]} changes @param {string} words */
     async apply(changes, words) {
-        if (await this.edit(() => this.desk.change(changes))) await this.search(words);
+        if (await this.edit((state) => this.desk.changed(state, changes))) await this.search(words);
+        else this.follow();
     }
 
     async repair() {
         const { desk } = this;
-        const original = desk.held.text;
+        const { design } = desk;
+        desk.fail('');
+        /** @type {import('./changes.js').RepairedDesign | null} */
         const result = await this.ask('repair');
         if (!result) return;
 
-        await this.edit(() => desk.write(result.text));
-        if (desk.held.text !== result.text) return this.follow();
-
-        const count = result.repairs.length;
-        this.listChanges({ ...result, original });
-        this.draw(result.after, `${count || 'No'} ${count > 1 ? 'changes were' : 'change was'} made.`);
-        if (count > 0) this.watchRepair(result.repairs);
-    }
-
-    /** @param {ReviewPanel['repaired']} repaired */
-    listChanges(repaired) {
-        this.repaired = repaired;
-        if (this.changes.contains(document.activeElement)) this.button.focus();
-        this.changes.replaceChildren(
-            repaired
-                ? changeList(repaired, {
-                      watch: (repair) => this.watchRepair([repair]),
-                      undo: (repair) => void this.undoRepair(repair),
-                      apply: (edits) => void this.apply(changesOf(edits), 'Your decision'),
-                      offer: (ids) =>
-                          this.evidence.replicationOffer(repaired.after.findings.find(({ id }) => ids.includes(id))),
-                  })
-                : '',
-        );
-    }
-
-    /** Compares the designs under the first fault that one of some repairs is about. @param {Repair[]} repairs */
-    watchRepair(repairs) {
-        if (!this.repaired) return;
-        const { before, after, original } = this.repaired;
-        for (const repair of repairs) {
-            const finding = before.findings.find(({ id }) => repair.findings.includes(id));
-            if (!finding) continue;
-
-            this.evidence.showComparison(finding, original, repair.title);
-            this.evidence.element.scrollIntoView({ block: 'nearest' });
-            return;
-        }
-        this.evidence.showAnswers(after);
-    }
-
-    /** @param {Repair} repair */
-    async undoRepair(repair) {
-        const { desk, repaired } = this;
-        if (!repaired || this.isEditing || !(await this.edit(() => desk.change(changesOf(repair.undo))))) return;
-
-        this.forget(UNDONE);
-        this.listChanges({
-            ...repaired,
-            text: desk.held.text,
-            repairs: repairsWithout(repaired.repairs, repair),
-            decisions: [],
-            remarks: [],
+        // An action that still waits would make this the repair of another design.
+        const made = madeRepairs(result, design.text);
+        await this.edit((state) => {
+            if (made.length === 0 || !isSameScenario(state.held, design)) return null;
+            return { ...withText(state, result.text), repairs: [...state.repairs, ...made] };
         });
+        const repaired = made.length > 0 ? { ...design, text: result.text } : design;
+        if (!isSameScenario(desk.design, repaired)) return this.follow();
+
+        this.repaired = { ...result, text: repaired.text };
+        this.listChanges();
+        this.draw(
+            result.after,
+            repaired,
+            `${made.length || 'No'} ${made.length > 1 ? 'changes were' : 'change was'} made.`,
+        );
+
+        const watched = made.find(({ finding }) => finding);
+        if (watched) this.watchRepair(watched);
+        else if (made.length > 0) this.evidence.showAnswers(result.after);
     }
 
-    /** Shows the review of the present design. @param {Review} review @param {string} lead */
-    draw(review, lead = '') {
+    listChanges() {
+        const { state } = this.desk;
+        const last = this.repaired?.text === state.held.text ? this.repaired : null;
+        const list = changeList(state, last, {
+            watch: (repair) => this.watchRepair(repair),
+            undo: (repair) => void this.undoRepair(repair),
+            apply: (edits) => void this.apply(changesOf(edits), 'Your decision'),
+            offer: (ids) => this.evidence.replicationOffer(last?.after.findings.find(({ id }) => ids.includes(id))),
+        });
+
+        // A list that is the same stays, with its focus and its open folds.
+        const isSame = list && list.textContent === this.changes.textContent && state.repairs === this.listed;
+        this.listed = state.repairs;
+        if (isSame) return;
+        if (this.changes.contains(document.activeElement)) this.button.focus();
+        this.changes.replaceChildren(list);
+    }
+
+    /** Compares the design before a repair with the present one, under the fault that the repair is about. @param {MadeRepair} repair */
+    watchRepair({ finding, original, title }) {
+        if (!finding) return;
+        this.evidence.showComparison(finding, original, title);
+        this.evidence.element.scrollIntoView({ block: 'nearest' });
+    }
+
+    /** @param {MadeRepair} repair */
+    async undoRepair(repair) {
+        const isUndone = await this.edit((state) => {
+            if (!state.repairs.includes(repair) || !isIntact(repair, state.held.text)) return null;
+            const repairs = state.repairs.filter((other) => other !== repair);
+            return this.desk.changed({ ...state, repairs }, changesOf(repair.undo));
+        });
+        if (isUndone) this.forget(UNDONE);
+    }
+
+    /** Shows the review of a design. @param {Review} review @param {Held} design @param {string} lead */
+    draw(review, design, lead = '') {
         const { desk, challenge } = this;
-        this.design = desk.held.text;
-        desk.reviewed = { review, design: this.design };
+        this.design = design;
+        desk.reviewed = { review, of: design };
         desk.tell('reviewed');
 
-        const system = this.schema && systemOf(this.design, this.schema);
+        const system = this.schema && systemOf(design.text, this.schema);
         const judgement = challenge && system ? judgeReview(challenge, system, review) : '';
         this.say(`${lead} ${reviewSentence(review)} ${judgement}`.trim(), review.verdict);
 
@@ -320,7 +328,7 @@ class ReviewPanel {
     /** A challenge offers the search for remedies only after an attempt. @param {Finding} finding */
     showFinding(finding) {
         const { challenge } = this;
-        const compact = (/** @type {string} */ text) => JSON.stringify(JSON.parse(text));
+        const compact = (/** @type {string} */ text) => JSON.stringify(fileIn(text));
         this.evidence.showFinding(
             finding,
             !challenge || isOver(challenge.name) || compact(this.desk.held.text) !== compact(challenge.text),

@@ -10,7 +10,7 @@ import { element, withCode } from '../../../report/page/web/bus.js';
  * @typedef {{ grade: string, outcome: string, scenario: string | null }} Cell
  * @typedef {{ description: string, result: string, hunt: object | null, cell: Cell }} Experiment
  * @typedef {{ question: string, answer: string, summary: string }} Question
- * @typedef {{ verdict: string, questions: Question[], findings: Finding[], experiments: Experiment[], remarks: string[],
+ * @typedef {{ verdict: string, questions: Question[], findings: Finding[], experiments: Experiment[], experiments_made: number, remarks: string[],
  *   answers_html: string, matrix_html: string }} Review
  */
 
@@ -20,13 +20,13 @@ export const openFindings = ({ findings }) =>
 
 /** @param {Review} review */
 export function reviewSentence(review) {
-    const { verdict, experiments } = review;
-    if (verdict === 'holds') return `No weakness in ${experiments.length} experiments.`;
+    const { verdict, experiments, experiments_made: made } = review;
+    if (verdict === 'holds') return `No weakness in ${made} experiments.`;
     if (verdict !== 'refuted') return 'The review is inconclusive.';
     if (experiments.length === 0) return 'The design misses its goals without any fault.';
 
     const count = openFindings(review).filter(({ level }) => level === 'weakness').length;
-    return `${count} ${count === 1 ? 'weakness' : 'weaknesses'} in ${experiments.length} experiments.`;
+    return `${count} ${count === 1 ? 'weakness' : 'weaknesses'} in ${made} experiments.`;
 }
 
 /** Returns a part of the page of a review. The engine has escaped all text in it. @param {string} html */

@@ -22,7 +22,13 @@ const MOST_ACTIONS = 20;
 /** Below this width in pixels, the people stand above the replicas. */
 const NARROW_WIDTH = 700;
 
-/** Dispatches `change` when it has drawn a new run. */
+/** An address has each action as its place in this list, so the order must stay. @type {Action[]} */
+const ACTIONS = ['alice_writes', 'alice_reads', 'bob_writes', 'bob_reads', 'wall_up', 'wall_down'];
+
+/** @param {Action[]} actions @param {Action[]} start */
+const beginsWith = (actions, start) => start.every((action, place) => actions[place] === action);
+
+/** Dispatches `change` after each action, and when it has drawn a new run. */
 export class Sandbox extends EventTarget {
     /** @param {import('../course/runner.js').Runner} runner @param {SandboxTask} task */
     constructor(runner, task) {
@@ -35,10 +41,8 @@ export class Sandbox extends EventTarget {
         this.turns = [];
         this.shown = 0;
         this.replicasWithBob = 1;
-        /** The scenario of the last run. */
-        this.text = '';
-        /** It stays true until the learner starts over, so that they can try the other stores. */
-        this.isSolved = false;
+        /** The actions that have solved the task. They count until one of them is undone, so that the learner can try the other stores. @type {Action[] | null} */
+        this.solvedBy = null;
         this.isNarrow = false;
 
         this.about = element('span', { class: 'sandbox-about' });
@@ -66,6 +70,30 @@ export class Sandbox extends EventTarget {
         this.ready = this.play(0, []);
     }
 
+    get isSolved() {
+        return this.solvedBy !== null;
+    }
+
+    /** The store, the actions and the number of those that have solved the task, for an address. It is empty at the start. */
+    get packed() {
+        const { store, actions } = this.wanted;
+        if (store === 0 && actions.length === 0) return '';
+        return [store, actions.map((action) => ACTIONS.indexOf(action)).join(''), this.solvedBy?.length ?? 0].join(
+            '-',
+        );
+    }
+
+    /** Repeats the actions of an address. Returns false if it is damaged. @param {string} packed */
+    async restore(packed) {
+        const [, store, digits, solving] = /^(\d+)-([0-5]*)-(\d+)$/.exec(packed) ?? [];
+        if (!this.task.stores[Number(store)] || digits.length > MOST_ACTIONS) return false;
+
+        const actions = [...digits].map((digit) => ACTIONS[Number(digit)]);
+        this.solvedBy = Number(solving) > 0 && actions.length > 0 ? actions.slice(0, Number(solving)) : null;
+        await this.play(Number(store), actions);
+        return true;
+    }
+
     get hasWall() {
         const { actions } = this.wanted;
         return actions.lastIndexOf('wall_up') > actions.lastIndexOf('wall_down');
@@ -74,7 +102,7 @@ export class Sandbox extends EventTarget {
     /** @private */
     toolbar() {
         const undo = () => this.play(this.wanted.store, this.wanted.actions.slice(0, -1));
-        const save = () => this.text && download('sandbox.json', this.text, 'application/json');
+        const save = async () => download('sandbox.json', await this.file(), 'application/json');
         const tools = [
             element('button', { class: 'tool', onclick: undo }, 'Undo'),
             element('button', { class: 'tool', onclick: () => this.play(this.wanted.store, []) }, 'Start over'),
@@ -115,6 +143,11 @@ export class Sandbox extends EventTarget {
         else this.sentence.textContent = `The sandbox holds ${MOST_ACTIONS} actions: undo one, or start over.`;
     }
 
+    /** Returns the scenario of the present actions, even if they have not been drawn yet. @returns {Promise<string>} */
+    async file() {
+        return (await this.runner.sandbox({ task: this.task, ...this.wanted })).text;
+    }
+
     showSolution() {
         const { stores, solution } = this.task;
         return this.play(
@@ -128,14 +161,16 @@ export class Sandbox extends EventTarget {
         const isSwitch = actions === this.wanted.actions;
         const wanted = { store, actions };
         this.wanted = wanted;
+        if (this.solvedBy && !beginsWith(actions, this.solvedBy)) this.solvedBy = null;
         this.wall.textContent = this.hasWall ? 'Take the wall down' : 'Raise the wall';
         for (const [place, button] of this.stores.entries())
             button.setAttribute('aria-pressed', String(place === store));
         this.element.setAttribute('aria-busy', 'true');
+        this.dispatchEvent(new Event('change'));
 
         try {
             const reply = await this.runner.sandbox({ task: this.task, ...wanted });
-            this.isSolved = reply.isSolved || (this.isSolved && actions.length > 0);
+            if (reply.isSolved && beginsWith(this.wanted.actions, actions)) this.solvedBy ??= actions;
             if (this.wanted === wanted) this.take(reply, isSwitch);
         } catch (error) {
             this.sentence.textContent = `These actions cannot run. ${error}`;
@@ -148,7 +183,6 @@ export class Sandbox extends EventTarget {
         const turns = turnsOf(readDocument(reply.page)[0], reply.turns);
         const different = isSwitch ? turns.findLastIndex(({ ends }, place) => ends !== this.turns[place]?.ends) : -1;
         this.turns = turns;
-        this.text = reply.text;
         this.about.textContent = this.task.stores[this.wanted.store].about ?? '';
         this.replicasWithBob = reply.replicasWithBob;
 
