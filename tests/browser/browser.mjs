@@ -111,7 +111,7 @@ export class Browser {
         page.on('pageerror', (error) => complaints.push(error.message));
         page.on('request', (request) => {
             // A worker is a part of the page.
-            if (!request.url().startsWith('blob:') && request.url().split('#')[0] !== pathToFileURL(file).href) complaints.push(`it asks for ${request.url().slice(0, 100)}`);
+            if (!request.url().startsWith('blob:') && request.url().split(/[?#]/)[0] !== pathToFileURL(file).href) complaints.push(`it asks for ${request.url().slice(0, 100)}`);
         });
         await page.goto(pathToFileURL(file).href + hash);
         await page.waitForFunction(() => 'partita' in window || window.course?.position || document.querySelector('.static-head, .welcome h1'));

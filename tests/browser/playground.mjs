@@ -14,6 +14,8 @@ import { runTests } from './suite.mjs';
 import { remedies } from './remedies.mjs';
 import { sandbox } from './sandbox.mjs';
 import { screens } from './screens.mjs';
+import { keeping } from './keeping.mjs';
+import { randomActions } from './random.mjs';
 import { weaknesses } from './weaknesses.mjs';
 import { truth } from './truth.mjs';
 import { runInWorkbench, showPanel } from './workbench.mjs';
@@ -25,8 +27,8 @@ const DESK = '#play=first/majority-register';
 async function settled(page) {
     await page.waitForFunction(() => window.playground && !window.playground.busy);
     return page.evaluate(() => {
-        const { held, verdict, digest, failure, problems, controls } = window.playground;
-        return { ...held, verdict, digest, failure, problems, controls };
+        const { held, seed, verdict, digest, failure, problems, controls } = window.playground;
+        return { ...held, seed, verdict, digest, failure, problems, controls };
     });
 }
 
@@ -160,7 +162,7 @@ const tests = {
         assert.equal(broken.verdict, 'refuted', 'three of five replicas are down');
         assert.equal(await sentBy(12e9), past, 'the past stays what it was');
         // The faults of the two runs differ in their times, so the whole runs are compared: about 2 of 28 seconds are lost.
-        assert.match(await page.locator('.status-line p').first().innerText(), /→ 9\d% served$/);
+        assert.match(await page.locator('.status-line p').first().innerText(), /→ 9\d(\.\d)?% served$/);
         const back = await after(page, () => page.locator('[data-dock="Undo"]').click());
         assert.deepEqual([back.digest, back.text], [before.digest, before.text]);
     },
@@ -403,7 +405,8 @@ const failed = await withFolder(async (folder) => {
     await Promise.all([page, building.page, alone.page].map((done) => done.close()));
     const untaught = await runTests('the course', { ...sandbox, ...course, ...screens }, { browser, file }, [], only);
     const untrue = await runInWorkbench(browser, file, 'Break, the tiles, Why? and the challenges', { ...breaking, ...truth, ...remedies, ...challenges, ...weaknesses }, only);
-    return failed + untaught + unbuilt + unwritten + untrue;
+    const unkept = await runTests('keeping the work', { ...randomActions, ...keeping }, { browser, file, folder }, [], only);
+    return failed + untaught + unbuilt + unwritten + untrue + unkept;
 });
 await browser.stop();
 process.exitCode = failed ? 1 : 0;
