@@ -6,7 +6,7 @@
 const KINDS = ['event', 'operation', 'node', 'fault'];
 
 /** The playground's scenario and lesson in its address: they stay, whatever else changes. */
-const SCENARIO = /[#&](play=[^&]*(?:&(?:lesson|route|half|part|steps|picks)=[^&]*)*)/;
+const SCENARIO = /[#&](play=[^&]*(?:&(?:lesson|route|half|part|steps|picks|try)=[^&]*)*)/;
 
 /** The address follows when nothing has changed for this long, in milliseconds. */
 const REST = 300;
