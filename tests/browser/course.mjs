@@ -5,15 +5,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { contrastOfTags, violationsOf } from './access.mjs';
 import { GOLDEN, ROOT, drawn, elapsed, smallTexts, withFolder } from './browser.mjs';
+import { LEAST_PICTURE } from './layout.mjs';
 import { sampled } from './suite.mjs';
 
 const { lessons: LESSONS, routes: ROUTES } = JSON.parse(readFileSync(join(ROOT, 'src/course/workshop.json'), 'utf8'));
 
 /** A phone, a laptop and a projector. */
 const SIZES = [[390, 844], [1366, 650], [1920, 1080]];
-
-/** The least height of a picture that can still be read, in pixels. */
-const LEAST_PICTURE = 140;
 
 const ready = (page) => page.locator('.course[aria-busy="false"]:not(.is-running)').waitFor({ timeout: 90_000 });
 
@@ -55,7 +53,10 @@ async function withCourse({ browser, file }, hash, act, options = {}) {
     }
 }
 
-/** Checks that at each size all parts of the screen are inside the window, none covers another, and the pictures have room. */
+/**
+ * Checks that at each size all parts of the screen are inside the window, none covers another, and the pictures have room.
+ * Only a phone may scroll, and only while a picture is at its least height.
+ */
 async function assertFits(page) {
     // Starting with the current size saves a resize.
     for (const [width, height] of page.viewportSize().width === SIZES[0][0] ? SIZES : SIZES.toReversed()) {
@@ -66,11 +67,15 @@ async function assertFits(page) {
             await new Promise((done) => new ResizeObserver((_, observer) => done(observer.disconnect())).observe(document.body));
             const box = (part) => part.getBoundingClientRect();
             const all = (selector) => [...document.querySelectorAll(selector)].filter((part) => part.checkVisibility());
-            const isOutside = ({ left, top, right, bottom }) => left < 0 || top < 0 || right > innerWidth || bottom > innerHeight;
+            const course = document.querySelector('.course');
+            course.scrollTop = 0;
+            const mayScroll = innerWidth < innerHeight && all('.course .picture > svg').some(({ clientHeight, style }) => clientHeight === parseInt(style.minHeight));
+            const end = mayScroll ? course.scrollHeight : innerHeight;
+            const isOutside = ({ left, top, right, bottom }) => left < 0 || top < 0 || right > innerWidth || bottom > end;
             const rows = ['header', '.lesson-text', '.lesson-stage', 'footer'].flatMap((row) => all(`.course > ${row}`));
             const { scrollWidth, scrollHeight } = document.documentElement;
             return [
-                ...(scrollWidth > innerWidth || scrollHeight > innerHeight ? ['the page scrolls'] : []),
+                ...(scrollWidth > innerWidth || scrollHeight > innerHeight || course.scrollHeight > end ? ['the page scrolls'] : []),
                 ...all('.course :is(header, footer) button, .lesson-sentence, .contrast p, .feedback, .control').filter((part) => isOutside(box(part))).map((part) => `outside: ${part.textContent}`),
                 ...rows.filter((row, index) => index > 0 && box(row).top < box(rows[index - 1]).bottom).map((row) => `covered: ${row.className}`),
                 ...all('.lesson-side figcaption').filter((part) => part.scrollWidth > part.clientWidth).map((part) => `cut off: ${part.textContent}`),

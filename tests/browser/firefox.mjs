@@ -1,25 +1,30 @@
-// Starts the playground in Firefox: node firefox.mjs PLAYGROUND.html. Playwright drives only its own build of Firefox, and Puppeteer any.
+// Uses the playground in Firefox: node firefox.mjs PLAYGROUND.html [test]
+// Playwright drives only its own build of Firefox, and Puppeteer any.
 
 import assert from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
 import puppeteer from 'puppeteer-core';
 import { findBrowser, GOLDEN } from './browser.mjs';
+import { layout } from './layout.mjs';
 import { runTests } from './suite.mjs';
 
 const address = pathToFileURL(process.argv[2]).href;
 const browser = await puppeteer.launch({
     browser: 'firefox',
     executablePath: findBrowser('firefox-esr', 'firefox'),
+    // Without a graphics card, a picture that plays takes most of the processor.
+    extraPrefsFirefox: { 'ui.prefersReducedMotion': 1 },
     defaultViewport: { width: 1366, height: 768 },
 });
 const page = await browser.newPage();
 const complaints = [];
 page.on('pageerror', (error) => complaints.push(error.message));
 page.setDefaultTimeout(150_000);
+await page.goto(address);
+await page.waitForSelector('.welcome h1');
 
 const tests = {
     async 'the sandbox shows a stale read'() {
-        await page.goto(address);
         await page.locator('.welcome-prompt button').click();
         await page.waitForSelector('.sandbox-sentence[data-ends="stale"]');
     },
@@ -37,5 +42,6 @@ const tests = {
     },
 };
 
-process.exitCode = (await runTests('Firefox', tests, {}, complaints)) ? 1 : 0;
+const context = { page, resize: (size) => page.setViewport(size) };
+process.exitCode = (await runTests('Firefox', { ...tests, ...layout }, context, complaints, process.argv[3])) ? 1 : 0;
 await browser.close();

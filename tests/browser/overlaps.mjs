@@ -6,6 +6,8 @@ async function findOverlaps(selector) {
     await Promise.allSettled(document.getAnimations().map(({ finished }) => finished));
     await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
 
+    const root = document.querySelector(selector);
+
     /** Returns the part of a rectangle that the ancestors of an element do not cut off. */
     function visiblePart(element, { left, right, top, bottom }) {
         const part = { left, right, top, bottom };
@@ -13,6 +15,9 @@ async function findOverlaps(selector) {
             // Chromium reports boxes even within a group of SVG that is not displayed.
             if (getComputedStyle(outer).display === 'none') return { left: 0, right: 0, top: 0, bottom: 0 };
             if (outer instanceof SVGElement || getComputedStyle(outer).overflow === 'visible') continue;
+
+            // All texts scroll together there, so those that are out of view count too.
+            if (outer.contains(root) && getComputedStyle(outer).overflowY === 'auto') break;
 
             const frame = outer.getBoundingClientRect();
             for (const edge of ['left', 'top']) part[edge] = Math.max(part[edge], frame[edge]);
@@ -22,7 +27,7 @@ async function findOverlaps(selector) {
     }
 
     const boxes = [];
-    const walker = document.createTreeWalker(document.querySelector(selector), NodeFilter.SHOW_TEXT);
+    const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
     for (let node = walker.nextNode(); node; node = walker.nextNode()) {
         const element = node.parentElement;
         if (!node.data.trim() || !element.checkVisibility({ visibilityProperty: true })) continue;
@@ -56,8 +61,8 @@ async function findOverlaps(selector) {
  */
 export async function overlapsOf(page, selector) {
     const overlaps = await page.evaluate(findOverlaps, selector);
-    const hidden = await page
-        .locator(`${selector} :is(.cause, .clock-error, .title, .tally *).is-covered`)
-        .allTextContents();
+    const hidden = await page.$$eval(`${selector} :is(.cause, .clock-error, .title, .tally *).is-covered`, (all) =>
+        all.map(({ textContent }) => textContent),
+    );
     return [...new Set(overlaps), ...hidden.map((says) => `"${says}" is hidden`)];
 }

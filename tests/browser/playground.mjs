@@ -10,6 +10,7 @@ import { build, buildPage } from './build.mjs';
 import { challenges } from './challenges.mjs';
 import { course } from './course.mjs';
 import { editor, editorPage } from './editor.mjs';
+import { layout } from './layout.mjs';
 import { runTests } from './suite.mjs';
 import { remedies } from './remedies.mjs';
 import { sandbox } from './sandbox.mjs';
@@ -355,7 +356,7 @@ async function picture(browser, file) {
     await lesson.locator('.is-solved').waitFor();
     await lesson.screenshot({ path: join(ROOT, 'docs/images/playground-sandbox.png') });
 
-    for (const name of ['Review a design', 'Repair the design', 'Watch: shop: limit']) await lesson.getByRole('button', { name }).click({ timeout: 120_000 });
+    for (const name of ['Review a design', 'Repair the design', 'Watch: shop: limit the wait']) await lesson.getByRole('button', { name }).click({ timeout: 120_000 });
     await lesson.locator('.review-evidence figcaption').first().waitFor();
     await drawn(lesson);
     await lesson.screenshot({ path: join(ROOT, 'docs/images/playground-review.png') });
@@ -402,8 +403,11 @@ const failed = await withFolder(async (folder) => {
     const unwritten = await runTests('the editor', editor, { browser, folder, page: alone.page }, alone.complaints, only);
     await Promise.all([page, building.page, alone.page].map((done) => done.close()));
     const untaught = await runTests('the course', { ...sandbox, ...course, ...screens }, { browser, file }, [], only);
+    const resized = await browser.open(file, { reveal: false, motion: 'reduce' });
+    const unreadable = await runTests('the layout', layout, { page: resized.page, resize: (size) => resized.page.setViewportSize(size) }, resized.complaints, only);
+    await resized.page.close();
     const untrue = await runInWorkbench(browser, file, 'Break, the tiles, Why? and the challenges', { ...breaking, ...truth, ...remedies, ...challenges, ...weaknesses }, only);
-    return failed + untaught + unbuilt + unwritten + untrue;
+    return failed + untaught + unbuilt + unwritten + unreadable + untrue;
 });
 await browser.stop();
 process.exitCode = failed ? 1 : 0;

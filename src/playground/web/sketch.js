@@ -43,13 +43,16 @@ export class Sketch {
                 this.enter();
             });
         };
-        const { scrollLeft, scrollTop } = paper;
+
+        // The paper keeps its height until the new picture has its own, so that a scrolled panel stays in its place.
+        paper.style.height = `${paper.offsetHeight}px`;
         this.picture?.end();
         this.picture?.faults.remove();
         this.picture = system.parts.length > 0 ? new Picture(desk.run, clock, { structure: system, worth, adopt }) : null;
         paper.replaceChildren(this.picture?.element ?? element('p', { class: 'quiet' }, 'An empty sheet. Add a store.'));
         this.picture?.element.append(this.picture.faults);
+        this.picture?.reserveHeight();
+        paper.style.height = '';
         this.picture?.fit();
-        Object.assign(paper, { scrollLeft, scrollTop });
     }
 }

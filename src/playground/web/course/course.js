@@ -182,6 +182,7 @@ export class Course {
         this.element.dataset.screen = kind === 'result' && part > 0 ? 'narration' : isSandbox(position) ? 'sandbox' : kind;
         this.title.replaceChildren(`${shownNumber(position)}. ${lesson.title}`);
         this.progress.replaceChildren(progress(step === 0 ? part : step + sandboxCount(lesson), screensOf(position).length + sandboxCount(lesson)));
+        this.element.scrollTop = 0;
         this.figures.replaceChildren();
         this.input.replaceChildren();
         this.terms.replaceChildren(...(part > 0 ? [] : definitions(newTerms(position))));
@@ -193,7 +194,7 @@ export class Course {
         this.next.textContent = kind === 'end' ? leaves : opens || (moved(position, 1)?.step === 0 ? 'Next lesson' : 'Next');
         // Not `disabled`: the button would lose the focus.
         this.next.setAttribute('aria-disabled', String(this.awaitsPrediction()));
-        if (hadFocus) this.next.focus();
+        if (hadFocus) this.next.focus({ preventScroll: true });
     }
 
     /** @private @param {Position} position @param {number} turn */

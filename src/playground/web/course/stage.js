@@ -10,9 +10,6 @@ import { prefersStillness } from '../../../report/page/web/plot.js';
 
 /** @typedef {import('../../../report/page/web/model.js').Run} Run */
 
-/** On a phone, two pictures that would be smaller than this scale are shown one at a time. */
-const LEAST_SCALE_OF_TWO = 0.5;
-
 export class Stage {
     constructor() {
         this.element = element('div', { class: 'lesson-stage' });
@@ -60,6 +57,8 @@ export class Stage {
 
     /** @private @param {Run[]} runs @param {Node[]} captions */
     mount(runs, captions, showsFinding = false) {
+        // The stage keeps its height until the new pictures have theirs, so that a scrolled screen stays in its place.
+        this.element.style.minHeight = `${this.element.offsetHeight}px`;
         this.clear();
         const clock = (this.clock = new Clock(runs));
         this.pictures = runs.map((run) => new Picture(run, clock, undefined, { showsFinding }));
@@ -71,26 +70,38 @@ export class Stage {
             side.append(element('button', { class: 'tool lesson-side-choice', onclick: choose }, 'Show this side'));
         }
         this.element.replaceChildren(element('div', { class: 'lesson-sides' }, ...sides), transport(clock));
+        this.pictures.forEach((picture) => picture.reserveHeight());
+        this.element.style.minHeight = '';
         this.arrange();
         return clock;
     }
 
-    /** Arranges two pictures side by side or stacked, whichever makes them clearly larger, or else shows one of them. @private */
+    /** Arranges two pictures side by side or stacked, whichever needs less scrolling or makes them clearly larger, or else shows one of them. @private */
     arrange() {
-        const classes = this.element.firstElementChild?.classList;
-        if (this.pictures.length < 2 || !classes) return;
+        if (this.pictures.length < 2) return;
 
-        classes.remove('is-single');
-        const [usual, turned] = [false, true].map((isTurned) => {
-            classes.toggle('is-turned', isTurned);
-            return Math.min(...this.pictures.map((picture) => picture.largestPlan().scale));
-        });
+        const [usual, turned, single] = ['', 'is-turned', 'is-single'].map((name) => this.applyArrangement(name));
 
         // Captions with numbers need the usual arrangement.
-        const turns = turned > usual * 1.1 && !this.element.querySelector('.contrast');
-        const isSingle = (turns ? turned : usual) < LEAST_SCALE_OF_TWO && matchMedia('(max-width: 45rem)').matches;
-        classes.toggle('is-turned', turns && !isSingle);
-        classes.toggle('is-single', isSingle);
+        const isBetter = turned.height === usual.height ? turned.scale > usual.scale * 1.1 : turned.height < usual.height && turned.leastScale >= usual.leastScale;
+        const both = isBetter && !this.element.querySelector('.contrast') ? turned : usual;
+
+        const isCramped = both.height > single.height || both.leastScale < single.leastScale;
+        this.applyArrangement((isCramped && matchMedia('(max-width: 45rem)').matches ? single : both).name);
+    }
+
+    /** Returns the height that the stage then has, and the scales of its smaller picture. @private @param {string} name a class, or nothing */
+    applyArrangement(name) {
+        this.element.firstElementChild?.setAttribute('class', `lesson-sides ${name}`);
+        const shown = this.pictures.filter(({ svg }) => svg.clientWidth > 0);
+        shown.forEach((picture) => picture.reserveHeight());
+
+        return {
+            name,
+            height: this.element.offsetHeight,
+            scale: Math.min(...shown.map((picture) => picture.largestPlan().scale)),
+            leastScale: Math.min(...shown.map(({ leastScale }) => leastScale)),
+        };
     }
 
     clear() {

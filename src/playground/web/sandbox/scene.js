@@ -15,6 +15,9 @@ import { resultWords } from './words.js';
 const WIDE = { width: 860, height: 190, margin: 170, row: 100, people: { x: 70, y: 100 } };
 const NARROW = { width: 360, height: 232, margin: 0, row: 152, people: { x: 56, y: 58 } };
 
+/** At this scale the smallest words of the drawing have 11 pixels. */
+const LEAST_SCALE = 0.85;
+
 /** The room for the wall between two replicas. */
 const WALL_GAP = 24;
 
@@ -139,7 +142,13 @@ export function scene(turn, replicasWithBob, isNarrow) {
 
     return svg(
         'svg',
-        { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': label, 'data-turn': turn.action },
+        {
+            viewBox: `0 0 ${width} ${height}`,
+            style: `min-height: ${Math.ceil(height * LEAST_SCALE)}px`,
+            role: 'img',
+            'aria-label': label,
+            'data-turn': turn.action,
+        },
         svg('path', {
             class: 'sandbox-link',
             d: `M${replicas[0].x} ${replicas[0].y}H${replicas[replicas.length - 1].x}`,

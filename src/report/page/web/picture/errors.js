@@ -52,15 +52,23 @@ function gatherCallEnds(run) {
     return links;
 }
 
+/** @param {Run} run */
+function callEndsOf(run) {
+    const links = CALL_ENDS.get(run) ?? gatherCallEnds(run);
+    CALL_ENDS.set(run, links);
+    return links;
+}
+
+/** Whether an arrow may show a share of errors at some instant. @param {Run} run */
+export const hasFailedCalls = (run) => [...callEndsOf(run).values()].some(({ failed }) => failed.length > 0);
+
 /** Prints a share of errors, as 100% only if all calls failed. @param {number} share */
 export const errorShareWords = (share) => `${share < 1 ? Math.min(99, Math.round(100 * share)) : 100}%`;
 
 export class CallErrors {
     /** @param {Run} run @param {number[]} callers @param {number[]} callees */
     constructor(run, callers, callees) {
-        const links = CALL_ENDS.get(run) ?? gatherCallEnds(run);
-        CALL_ENDS.set(run, links);
-
+        const links = callEndsOf(run);
         const own = callers.flatMap((caller) => callees.flatMap((callee) => links.get(`${caller} ${callee}`) ?? []));
         this.all = Float64Array.from(own.flatMap(({ all }) => all)).sort();
         this.failed = Float64Array.from(own.flatMap(({ failed }) => failed)).sort();

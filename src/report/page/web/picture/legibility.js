@@ -13,7 +13,6 @@ const TEXT_RANKS = [
     '.digit',
     '.words.second, .subtitle, .condition, .guard text',
     '.tag.cargo',
-    '.error-key',
 ];
 
 /** The box of a line is taller than its letters. This share of its height is blank at the top, and at the bottom. */

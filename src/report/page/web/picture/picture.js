@@ -1,5 +1,6 @@
 // @ts-check
 // The picture of a system at the time of a clock. It fills its parent, and can be clicked and used with the keys.
+// It has a least height, at which it keeps its words. A parent has to grow to that height, so a short screen scrolls.
 
 import { element } from '../bus.js';
 import { clipped } from '../ink.js';
@@ -9,6 +10,7 @@ import { faultCaption, journeyCaption } from './captions.js';
 import { CauseMarks, labelRoom } from './causes.js';
 import { faultsAt } from './conditions.js';
 import { Drawing } from './drawing.js';
+import { hasFailedCalls } from './errors.js';
 import { facingPlan } from './facing.js';
 import { findingCaption, longestCaption, shownCheck } from './finding.js';
 import { hideCoveredTexts } from './legibility.js';
@@ -49,8 +51,8 @@ const LEAST_TYPE = 11.1;
 /** A layout leaves room for labels that are enlarged by at most this. */
 const MOST_LABEL_ZOOM = 2.5;
 
-/** The height of a line of explanation below the drawing, in pixels. */
-const KEY_HEIGHT = 20;
+/** The bounds of the height that a drawing asks for, in pixels. A system that would need more loses words instead. */
+const RESERVED_HEIGHT = { least: 120, most: 480 };
 
 /** With more replicas than this, the Tab key stops only at the service. */
 const MOST_TAB_STOPS = 9;
@@ -67,6 +69,9 @@ function makeControl(shape, label, attributes) {
     shape.querySelector(':scope > title')?.remove();
     shape.prepend(svg('title', {}, label));
 }
+
+/** Labels keep their size on the screen, so they need more room in a small picture. @param {number} scale */
+const labelZoomAt = (scale) => Math.min(MOST_LABEL_ZOOM, Math.max(1, LEAST_TYPE / (11 * scale)));
 
 export class Picture {
     /**
@@ -105,17 +110,20 @@ export class Picture {
         this.faults = element('div', { class: 'active-faults' });
         this.caption = element('p', { class: 'following', role: 'status' });
         const key = run?.values?.replicas.size ? element('p', { class: 'value-key' }, `Values of ${run.values.name}`) : null;
-        const errorKey = element('p', { class: 'error-key' }, 'Red arrows: the share of recent calls that failed');
-        // A headline has the totals of the run. The caption of a finding says so itself.
-        this.countKey = element('p', { class: 'count-key' });
-        this.element = element('div', { class: `picture${isNarrated ? ' is-narrated' : ''}` }, this.svg, errorKey, ...(editing ? [] : [key, this.faults, this.caption, this.countKey]));
+        const errorKey = run && hasFailedCalls(run) && element('p', { class: 'error-key' }, 'Red arrows: the share of recent calls that failed');
+        // A headline or an explanation has the totals of the run. The caption of a finding says so itself.
+        const countKey = run && !this.finding && !isNarrated && element('p', { class: 'count-key' }, 'The cards count up to this instant');
+        const keys = element('div', { class: 'picture-keys' }, errorKey, countKey);
+        this.element = element('div', { class: `picture${isNarrated ? ' is-narrated' : ''}` }, this.svg, keys, ...(editing ? [] : [key, this.faults, this.caption]));
         if (run && this.finding) {
             // The style sheet keeps room for the longest form of the caption, so that the drawing does not move while it plays.
-            this.element.append(element('div', { class: 'picture-caption', 'data-longest': longestCaption(run, this.finding) }, this.findingWords));
+            keys.before(element('div', { class: 'picture-caption', 'data-longest': longestCaption(run, this.finding) }, this.findingWords));
         }
         this.isVisible = false;
         /** The width for which the layout was last chosen. */
         this.fittedWidth = 0;
+        /** The scale for which `reserveHeight` has made room. */
+        this.leastScale = 0;
         this.ended = new AbortController();
         clock?.addEventListener('time', () => this.update(), { signal: this.ended.signal });
         clock?.addEventListener('state', () => this.update(), { signal: this.ended.signal });
@@ -156,14 +164,13 @@ export class Picture {
         return hasBreaker || this.finding?.sites.some(({ waiting }) => waiting) || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
     }
 
-    /** Returns a tight layout with the scale at which it fits. @param {boolean} isDown @param {number} gap @param {number} [fold] @param {boolean} [isFacing] @returns {ScaledPlan} */
-    scaledPlan(isDown, gap, fold, isFacing) {
-        const { clientWidth: width, clientHeight: height } = this.svg;
+    /** Returns a tight layout with the scale at which it fits a height. @param {number} height @param {boolean} isDown @param {number} gap @param {number} [fold] @param {boolean} [isFacing] @returns {ScaledPlan} */
+    scaledPlan(height, isDown, gap, fold, isFacing) {
+        const width = this.svg.clientWidth;
         const scaleOf = (/** @type {import('./plan.js').Plan} */ plan) => Math.min(width / plan.width, height / plan.height, LARGEST_SCALE);
         const plain = this.plan(isDown, gap, fold, isFacing);
 
-        // Labels keep their size on the screen, so they need more room in a small picture.
-        const zoom = this.finding?.sites.length ? Math.min(MOST_LABEL_ZOOM, Math.max(1, LEAST_TYPE / (11 * scaleOf(plain)))) : 1;
+        const zoom = this.finding?.sites.length ? labelZoomAt(scaleOf(plain)) : 1;
         const plan = zoom > 1 ? this.plan(isDown, gap, fold, isFacing, zoom) : plain;
         return { plan, scale: scaleOf(plan), zoom };
     }
@@ -174,37 +181,70 @@ export class Picture {
         return this.run?.faults.some(({ cuts }) => cuts.some(([from, to]) => clients.includes(from) && clients.includes(to))) ?? false;
     }
 
-    /** Returns the tight layout in which the system is largest. It turns or wraps only for a clear gain. @returns {ScaledPlan} */
-    largestPlan() {
+    /** Returns the tight layouts from which the picture chooses, each with the scale at which it fits a height. @param {number} height */
+    layoutsAt(height) {
         const gap = this.leastGap();
-        const right = this.scaledPlan(false, gap);
-        const down = this.scaledPlan(true, Math.min(gap, LAYER_GAP.laden * 0.75));
+        const right = this.scaledPlan(height, false, gap);
+        const down = this.scaledPlan(height, true, Math.min(gap, LAYER_GAP.laden * 0.75));
+        const folded = [right, down].flatMap(({ plan }) => plan.folds.map((fold) => this.scaledPlan(height, plan.isDown, plan.gap, fold)));
 
-        // A small run about one key, or a partition between two clients, is drawn as the sandbox draws it, if there is room.
-        const isSmall = hasOnlyShortValues(this.run);
-        const facing = this.scaledPlan(false, gap, 0, !this.editing && (isSmall || this.separatesClients()));
+        // A small run about one key, or a partition between two clients, can be drawn as the sandbox draws it.
+        const facing = this.scaledPlan(height, false, gap, 0, !this.editing && (hasOnlyShortValues(this.run) || this.separatesClients()));
+
+        // The captions of a narration differ in height, and that must not turn its picture between two steps.
+        const kept = this.isNarrated && this.svg.clientWidth === this.fittedWidth ? this.drawing?.plan.isDown : undefined;
+        const allowed = [right, down, facing, ...folded].filter(({ plan }) => plan.isDown === (kept ?? plan.isDown));
+        return { right, down, facing, folded, kept, allowed };
+    }
+
+    /** Gives the drawing the least height at which it keeps its words, as far as its width allows that. */
+    reserveHeight() {
+        if (this.svg.clientWidth === 0 || this.structure.parts.length === 0) return;
+
+        const { allowed } = this.layoutsAt(RESERVED_HEIGHT.most);
+        const largest = Math.max(...allowed.map(({ scale }) => scale));
+
+        // A card gives up "answered" and "failed", which its marks repeat, unless the style sheet would rather scroll.
+        const keepsAllWords = getComputedStyle(this.element).getPropertyValue('--card-words').trim() === 'all';
+        const wanted = keepsAllWords ? [SCALE.tiny, SCALE.minute] : [SCALE.minute];
+        const least = wanted.find((scale) => scale <= largest) ?? largest;
+
+        const heights = allowed
+            .filter(({ scale }) => scale >= least)
+            .map(({ plan }) => this.plan(plan.isDown, plan.gap, plan.fold, plan.isFacing, labelZoomAt(least)).height * least);
+        this.leastScale = least;
+        this.svg.style.minHeight = `${Math.max(RESERVED_HEIGHT.least, Math.ceil(Math.min(...heights)))}px`;
+    }
+
+    /** Returns the preferred layout, unless it would lose words that another one keeps. @returns {ScaledPlan} */
+    largestPlan() {
+        const layouts = this.layoutsAt(this.svg.clientHeight);
+        const preferred = this.preferredPlan(layouts);
+        return preferred.scale >= this.leastScale ? preferred : layouts.allowed.toSorted((a, b) => b.scale - a.scale)[0];
+    }
+
+    /** Returns the layout in which the system is largest. It turns or wraps only for a clear gain. @param {ReturnType<Picture['layoutsAt']>} layouts @returns {ScaledPlan} */
+    preferredPlan({ right, down, facing, folded, kept }) {
         if (facing.plan.isFacing && facing.scale >= SCALE.tiny) return facing;
 
         // On a narrow screen, the clients of a partition still stand side by side, unless the picture would become much smaller.
         const abreast = facing.scale > down.scale ? facing : down;
-        if (facing.plan.isFacing && !isSmall && abreast.scale >= right.scale * 0.75) return abreast;
+        if (facing.plan.isFacing && !hasOnlyShortValues(this.run) && abreast.scale >= right.scale * 0.75) return abreast;
 
         // Two pictures of one system are easier to compare in one layout.
         const model = this.model?.svg.clientWidth ? this.model.largestPlan().plan : null;
         const like = model?.isDown ? down : right;
-        if (model && (model.fold === 0 || like.plan.folds.includes(model.fold))) return this.scaledPlan(model.isDown, like.plan.gap, model.fold);
+        if (model && (model.fold === 0 || like.plan.folds.includes(model.fold))) return this.scaledPlan(this.svg.clientHeight, model.isDown, like.plan.gap, model.fold);
 
-        // The captions of a narration differ in height, and that must not turn its picture between two steps.
-        const kept = this.isNarrated && this.svg.clientWidth === this.fittedWidth ? this.drawing?.plan.isDown : undefined;
         const usual = (kept ?? down.scale > right.scale * 1.1) ? down : right;
         if (usual.scale >= SCALE.wrapped) return usual;
-        const folded = [right, down].flatMap(({ plan }) => plan.folds.map((fold) => this.scaledPlan(plan.isDown, plan.gap, fold)));
         const leastGain = usual.scale < SCALE.tiny ? 1 : 1.15;
         return folded.filter(({ scale }) => scale > usual.scale * leastGain).sort((a, b) => b.scale - a.scale)[0] ?? usual;
     }
 
     /** Draws the largest layout, and spreads the layers over the room that is left. */
     fit() {
+        this.reserveHeight();
         const { clientWidth: width, clientHeight: height } = this.svg;
         if (width === 0 || height === 0 || this.structure.parts.length === 0) return;
         const { plan: tight, scale, zoom } = this.largestPlan();
@@ -217,7 +257,6 @@ export class Picture {
         if (plan !== known) this.draw(plan);
         const [wide, tall] = [width / scale, height / scale];
         put(this.svg, 'viewBox', [(plan.width - wide) / 2, (plan.height - tall) / 2, wide, tall].map((length) => length.toFixed(1)).join(' '));
-        this.element.classList.toggle('has-spare-row', (height - plan.height * scale) / 2 >= KEY_HEIGHT);
         this.keepLegible(scale);
         this.paint();
     }
@@ -333,7 +372,7 @@ export class Picture {
         this.element.classList.toggle('rests-on-finding', this.finding?.verdict.name === 'refuted' && isTold && !clock?.isPlaying && !clock?.followed);
         this.causes?.update(time, isTold, this.labelZoom);
         putText(this.findingWords, this.finding && isTold ? findingCaption(run, this.finding, time) : '');
-        putText(this.countKey, !this.finding && !this.isNarrated && time < run.duration ? 'The cards count up to this instant' : '');
+        this.element.classList.toggle('is-counting', time < run.duration);
 
         const faults = [...new Set(faultsAt(run, time).filter(({ kind }) => !this.isNarrated || kind !== 'message').map((fault) => faultCaption(run, fault)))];
         const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;
