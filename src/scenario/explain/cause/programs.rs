@@ -29,10 +29,10 @@ impl<'a> Explainer<'a> {
         })
     }
 
-    /// Returns the cuts between the replica of a serve span and each of its peers.
-    fn cuts_during(&self, serve: &RequestSpan) -> Vec<Hindrance> {
+    /// Returns the cuts between the replica of a serve span and each of its peers, at the instant of its answer.
+    fn cuts_at_answer(&self, serve: &RequestSpan) -> Vec<Hindrance> {
         let peers = self.peers(serve.node).iter();
-        let hindrances = peers.filter_map(|&peer| self.hindrance(serve.node, Some(peer), (serve.start, serve.end)));
+        let hindrances = peers.filter_map(|&peer| self.hindrance(serve.node, Some(peer), (serve.end, serve.end)));
         hindrances.filter(|it| it.impairment == Impairment::CutOff).collect()
     }
 
@@ -49,12 +49,12 @@ impl<'a> Explainer<'a> {
         }
 
         let serve = self.answer_of_program(history, write, store)?;
-        let is_in_minority = |it: &RequestSpan| 2 * self.cuts_during(it).len() >= self.peers(it.node).len();
+        let is_in_minority = |it: &RequestSpan| 2 * self.cuts_at_answer(it).len() >= self.peers(it.node).len();
         if !is_in_minority(serve) {
             return None;
         }
 
-        let cuts = self.cuts_during(serve);
+        let cuts = self.cuts_at_answer(serve);
         let cut_off = WriteCause::AcknowledgedWhileCutOff {
             node: self.node_name(serve.node),
             at: serve.end,
