@@ -218,3 +218,26 @@ fn a_review_and_a_hunt_take_a_log_for_their_load() {
     assert_says(&folder.run("weaknesses a.json", 1).stdout, &["lost write"]);
     assert_says(&folder.run("hunt a.json --seeds 0..100", 1).stdout, &["lost"]);
 }
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_review_judges_a_thin_log_and_its_bursts() {
+    // One request in a hundred seconds, each for six seconds. In the bursts, five come within a second.
+    let review = |times: Vec<u64>, replicas: u64, code: i32| {
+        let mut file = queue(&json!({ "log": { "sizes": vec![1_000; times.len()], "times": times, "unit": "ms" } }));
+        file["duration"] = json!("100000s");
+        file["only_measures"] = json!(false);
+        file["hypothesis"] = json!({ "always": [{ "latency": { "quantile": "90%", "at_most": "7s" } }] });
+        file["services"]["api"]["handler"]["replicas"] = json!(replicas);
+        file["clients"]["users"]["timeout"] = json!("1m");
+
+        let folder = Folder::new("tables-thin").with("a.json", file.to_string());
+        folder.run("run a.json", code);
+        folder.document("weaknesses a.json", 1).to_string()
+    };
+
+    let bursts = review((0..1_000).map(|request| request / 5 * 500_000 + request % 5 * 200).collect(), 3, 1);
+    assert!(bursts.contains("no_fault"), "{bursts}");
+    let even = review((0..1_000).map(|request| request * 100_000).collect(), 1, 0);
+    assert!(even.contains("redundancy:api") && !even.contains("no_fault"), "{even}");
+}

@@ -25,6 +25,9 @@ const CONTROL_REQUESTS: f64 = 1_000.0;
 
 pub(super) const SHORTEST_WINDOW: Span = Span::from_secs(4);
 pub(super) const LONGEST_WINDOW: Span = Span::from_secs(600);
+/// Under a thin load, a run lasts longer than its usual limit: up to a day, or to this many events.
+const EVENTS_OF_THIN_LOAD: f64 = 300_000.0;
+const DAY: Span = Span::from_secs(86_400);
 const SHORTEST_CONTROL: Span = Span::from_secs(15);
 
 /// The healthy time before a fault that its scenario measures.
@@ -46,6 +49,8 @@ pub(super) struct Control {
     pub(super) late: Vec<Span>,
     /// Whether a backlog has grown during the control run.
     pub(super) has_growing_backlog: bool,
+    /// The limit on a window, which exceeds [`LONGEST_WINDOW`] if that would have too few requests.
+    pub(super) longest_window: Span,
 }
 
 /// Whether the load goes on for as long as a run does.
@@ -81,6 +86,11 @@ fn pilot(runner: &Runner, seed: u64, from: Span) -> Result<(Observation, f64), O
     }
 }
 
+/// Returns the time for which a healthy run under a thin load may go on.
+pub(super) fn affordable_time(healthy: &Observation) -> Span {
+    whole_seconds(seconds(healthy.setup.duration) * EVENTS_OF_THIN_LOAD / healthy.events.max(1) as f64).min(DAY)
+}
+
 /// Returns the number of requests of the control run. A rare flow may miss an objective of latency that all flows meet together, so
 /// its usual share of late answers has to be known as well as that of a window.
 fn control_requests(facts: &DesignFacts, pilot: &Observation) -> f64 {
@@ -108,10 +118,12 @@ impl Control {
         }
 
         let facts = &runner.facts;
+        let mut longest_window = LONGEST_WINDOW;
         let (pilot, planned) = if has_endless_load(facts) {
             let (pilot, rate) = pilot(&runner, seed, steady)?;
             let length = whole_seconds(control_requests(facts, &pilot) / rate);
-            (Some(pilot), steady..steady + length.clamp(SHORTEST_CONTROL, LONGEST_WINDOW))
+            longest_window = longest_window.max(whole_seconds(JUDGED_REQUESTS / rate).min(affordable_time(&pilot)));
+            (Some(pilot), steady..steady + length.clamp(SHORTEST_CONTROL, longest_window))
         } else {
             (None, scenario.warm_up..steady + SHORTEST_CONTROL)
         };
@@ -149,7 +161,7 @@ impl Control {
             sizes.any(|((.., early), (.., late))| late > early + early / 4 + 10)
         });
         runner.event_rate = Some(run.events as f64 / seconds(run.setup.duration));
-        Ok(Self { runner, run, contacts, start, window, goals, late, has_growing_backlog })
+        Ok(Self { runner, run, contacts, start, window, goals, late, has_growing_backlog, longest_window })
     }
 
     pub(super) const fn facts(&self) -> &DesignFacts {
@@ -174,7 +186,7 @@ impl Control {
 
     pub(super) fn window_for_rate(&self, rate: f64) -> Span {
         let time = (JUDGED_REQUESTS / rate).min(MOST_REQUESTS / self.total_rate());
-        whole_seconds(time).clamp(SHORTEST_WINDOW, LONGEST_WINDOW)
+        whole_seconds(time).clamp(SHORTEST_WINDOW, self.longest_window)
     }
 
     /// Returns the length of a window that has enough requests for a goal.

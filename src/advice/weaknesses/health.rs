@@ -6,7 +6,7 @@ use partita_scenario::Scenario;
 use partita_scenario::settings::design::Concern;
 
 use super::candidate::{Candidate, missed};
-use super::control::{Control, SHORTEST_WINDOW, has_endless_load};
+use super::control::{Control, SHORTEST_WINDOW, affordable_time, has_endless_load};
 use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
 use super::objectives::{self, DEFAULT_LIMIT};
 use super::result::{Obstacle, WeaknessId};
@@ -23,6 +23,9 @@ pub(super) fn candidate(control: &Control, scenario: &Scenario) -> Result<Option
     let mut found = miss_in_control_run(control);
     if found.is_none() {
         found = missed_strict_objective(control)?;
+    }
+    if found.is_none() {
+        found = missed_under_logs(control, scenario)?;
     }
     if found.is_none() {
         found = missed_figure(control, scenario)?;
@@ -72,7 +75,8 @@ fn missed_strict_objective(control: &Control) -> Result<Option<Candidate>, Obsta
 
         let mut setup = control.run.setup.without_goals().judging(Phase::Always, open.iter().map(|(goal, _)| goal));
         if has_endless_load(control.facts()) {
-            setup.duration = setup.duration.max(setup.warm_up + time.min(LONGEST_RUN));
+            setup.duration =
+                setup.duration.max(setup.warm_up + time.min(LONGEST_RUN.max(affordable_time(&control.run))));
         }
         let run = control.runner.measure(setup)?;
         open.retain(|(goal, _)| !is_clearly_met(&run, goal));
@@ -86,6 +90,26 @@ fn is_clearly_met(run: &Observation, goal: &Goal) -> bool {
     let Some(share) = goal.share() else { return false };
     let tally = run.timeline.tally_for(share, &run.setup.window(Phase::Always));
     share.allowed * tally.due as f64 >= 3.0 + 2.0 * tally.bad() as f64
+}
+
+/// Judges the stated objectives with all logs at their own times, as far as one run may go. The steady load of the other runs lacks
+/// their bursts.
+fn missed_under_logs(control: &Control, scenario: &Scenario) -> Result<Option<Candidate>, Obstacle> {
+    let facts = control.facts();
+    let logged = facts.clients.iter().filter(|client| client.rates_of_log.is_some());
+    let edits: Vec<_> = logged
+        .map(|client| format!("/clients/{}/arrivals", client.name))
+        .filter_map(|pointer| Some((pointer.clone(), scenario.resolved.pointer(&pointer)?.clone())))
+        .collect();
+    if edits.is_empty() {
+        return Ok(None);
+    }
+
+    let capped = objectives::of_file(facts).into_iter().map(|(_, goal)| goal).filter(|goal| goal.share().is_some());
+    let goals: Vec<_> = objectives::uncapped(facts).into_iter().map(|(goal, _)| goal).chain(capped).collect();
+    let measured = scenario.warm_up..scenario.duration.min(scenario.warm_up + control.runner.longest_healthy_run());
+    let setup = Setup { edits, ..Setup::healthy(control.run.setup.seed, measured) };
+    Ok(first_miss(control, &control.runner.measure(setup.judging(Phase::Always, &goals))?, &goals))
 }
 
 /// Judges the limits on figures over the file's own duration. In a file with faults, they may describe the effect of those.

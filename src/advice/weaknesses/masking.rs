@@ -8,7 +8,7 @@ use partita_scenario::settings::design::{Concern, Pacing};
 
 use super::candidate::{Candidate, missed};
 use super::claims::Claim;
-use super::control::{Control, JUDGED_REQUESTS, LONGEST_WINDOW, has_endless_load};
+use super::control::{Control, JUDGED_REQUESTS, has_endless_load};
 use super::experiment::{Experiment, Mode, Stage, Target};
 use super::goal::{Goal, Level, Scope};
 use super::result::{Mechanism, Obstacle, Question, WeaknessId};
@@ -186,7 +186,7 @@ fn wanted_window(control: &Control, run: &Observation, length: Span, claim: &Cla
         // The sessions of a stalled closed loop show their failures only when they time out.
         let patience = control.facts().clients.iter().map(|client| client.timeout).max().unwrap_or_default();
         let of_all = control.window_for_rate(control.total_rate());
-        usual.max(of_all.times(3)).max(patience.times(3)).clamp(LONG_WINDOW, LONGEST_WINDOW).max(cycle)
+        usual.max(of_all.times(3)).max(patience.times(3)).clamp(LONG_WINDOW, control.longest_window).max(cycle)
     } else if !cycle.is_zero() {
         usual.max(cycle)
     } else if grows_with_time(claim, goal) {

@@ -14,7 +14,7 @@ use serde_json::Value;
 use super::goal::{Goal, GoalKind};
 use super::result::{Harm, Obstacle};
 use super::setup::{DesignFile, Peaks, Setup};
-use super::timeline::{Timeline, seconds};
+use super::timeline::{Timeline, seconds, whole_seconds};
 
 /// A run may have this many times the events of the healthy design, and this many more.
 const STORM_FACTOR: f64 = 100.0;
@@ -78,6 +78,11 @@ impl Runner {
             runs: AtomicU64::new(0),
             events: AtomicU64::new(0),
         }
+    }
+
+    /// Returns the time in which the healthy design takes half of the events that a run may have.
+    pub(super) fn longest_healthy_run(&self) -> Span {
+        self.event_rate.map_or(Span::MAX, |rate| whole_seconds(self.event_limit as f64 / 2.0 / rate))
     }
 
     /// Returns the numbers of the runs and of the events so far.

@@ -8,7 +8,7 @@ use partita_scenario::{duration, measured_nanos};
 const MARKS: [char; 2] = ['.', ','];
 
 /// What programs write in place of a number. Such a cell is no title, so that it is reported.
-const MISSING: [&str; 7] = ["nan", "na", "n/a", "null", "none", "inf", "timeout"];
+const MISSING: [&str; 6] = ["nan", "na", "n/a", "null", "none", "inf"];
 
 /// Whether a cell is a number or a date, or stands for one.
 pub(super) fn is_value(cell: &str) -> bool {
@@ -18,6 +18,12 @@ pub(super) fn is_value(cell: &str) -> bool {
     cell.trim_start_matches(['+', '-', '.', '[']).starts_with(|c: char| c.is_ascii_digit())
         || MISSING.iter().any(|word| cell.eq_ignore_ascii_case(word))
         || is_error_of_spreadsheet
+        || cell.split(' ').any(is_time_of_day)
+}
+
+/// Whether a text has the form `H:MM:SS`, perhaps with decimals.
+pub(super) fn is_time_of_day(text: &str) -> bool {
+    text.split(':').count() == 3 && text.split(':').all(|part| part.starts_with(|c: char| c.is_ascii_digit()))
 }
 
 /// The marks that are known to be decimal in a table.

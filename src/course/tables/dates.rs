@@ -4,8 +4,22 @@ use jiff::fmt::strtime;
 use jiff::fmt::temporal::Pieces;
 use jiff::tz::Offset;
 
-const DAYS: [&str; 8] =
-    ["%Y/%m/%d", "%d.%m.%Y", "%d/%m/%Y", "%m/%d/%Y", "%d-%m-%Y", "%m-%d-%Y", "%d %b %Y", "%b %d, %Y"];
+const DAYS: [&str; 14] = [
+    "%Y/%m/%d",
+    "%d.%m.%Y",
+    "%d/%m/%Y",
+    "%m/%d/%Y",
+    "%d-%m-%Y",
+    "%m-%d-%Y",
+    "%d %b %Y",
+    "%d-%b-%Y",
+    "%b %d, %Y",
+    "%b %d %Y",
+    "%y/%m/%d",
+    "%d.%m.%y",
+    "%d/%m/%y",
+    "%m/%d/%y",
+];
 const TIMES: [&str; 2] = ["%H:%M:%S%.f", "%I:%M:%S%.f %p"];
 
 /// The dates of web servers' logs, of mail and of HTTP, and those of Go and Ruby.
@@ -29,7 +43,7 @@ impl DateSpelling {
         std::iter::once(Self::Iso).chain(combined.chain(OTHERS.map(str::to_owned)).map(Self::Format))
     }
 
-    /// Whether a cell has this spelling, with a whole year. In `24-01-13`, either end might be the year.
+    /// Whether a cell has this spelling. `%Y` alone would take the 24 of `24-01-13` for a year in antiquity.
     pub(super) fn fits(&self, cell: &str) -> bool {
         const A_MILLENNIUM: i128 = 1_000 * 365 * 86_400 * 1_000_000_000;
         self.parse(cell).is_ok_and(|nanos| nanos > -A_MILLENNIUM)
@@ -55,4 +69,11 @@ impl DateSpelling {
     pub(super) fn name(&self) -> &str {
         if let Self::Format(format) = self { format } else { "ISO 8601" }
     }
+}
+
+/// Whether a cell has the three parts of a day in any spelling, as `13-Jan-24` has.
+pub(super) fn is_day(cell: &str) -> bool {
+    let parts: Vec<_> = cell.split(['/', '-', '.', ' ', ',']).filter(|part| !part.is_empty()).collect();
+    let numbers = parts.iter().filter(|part| part.len() <= 4 && part.parse::<u16>().is_ok());
+    parts.len() == 3 && numbers.count() >= 2 && cell.len() >= "1/1/24".len() && !cell.contains(':')
 }

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use partita_kernel::Span;
 
-use super::cells::Notation;
-use super::dates::DateSpelling;
+use super::cells::{Notation, is_time_of_day};
+use super::dates::{DateSpelling, is_day};
 use super::names::Names;
 use super::table::Table;
 use super::{TableSource, push_value};
@@ -23,19 +23,22 @@ pub(super) fn read(table: &Table, source: &TableSource) -> Result<Value, String>
     }
     let [size, reply_size, key, endpoint] = columns;
 
-    // The date may have a column of its own, just before the time of day.
-    let first = table.first_row().get(time).cloned().unwrap_or_default();
-    let with_date = time.checked_sub(1).and_then(|date| Some(format!("{} {first}", table.first_row().get(date)?)));
-    let with_date = with_date.filter(|text| DateSpelling::common().any(|spelling| spelling.fits(text)));
+    // A time of day may have its date in another column.
+    let mut first = table.first_row().get(time).cloned().unwrap_or_default();
+    let has_no_date = first.split(' ').next().is_some_and(|word| is_time_of_day(word) && !word.contains(['/', '-']));
+    let date = if has_no_date { table.first_row().iter().position(|cell| is_day(cell)) } else { None };
+    if let Some(date) = date {
+        first = format!("{} {first}", table.first_row()[date]);
+    }
 
     let unit = table.checked_unit(time, source.unit()?)?;
-    let mut times = Times::new(with_date.as_ref().unwrap_or(&first), source, table.notation, unit);
+    let mut times = Times::new(&first, source, table.notation, unit);
     let [mut sizes, mut reply_sizes, mut keys, mut endpoints] = [const { String::new() }; 4];
     let mut numbers_of_keys = HashMap::<String, usize>::new();
     let mut names = Names::default();
     table.for_each_row(&mut |row| {
-        match with_date {
-            Some(_) => times.push(&format!("{} {}", row.filled(time - 1)?, row.filled(time)?))?,
+        match date {
+            Some(date) => times.push(&format!("{} {}", row.filled(date)?, row.filled(time)?))?,
             None => times.push(row.filled(time)?)?,
         }
 

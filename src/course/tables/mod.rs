@@ -5,10 +5,12 @@
 
 mod cells;
 mod dates;
+mod layout;
 mod log;
 mod names;
 mod rates;
 mod round_trips;
+mod row;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -24,7 +26,8 @@ use serde_json::{Map, Value, json};
 use partita_kernel::Span;
 use partita_scenario::{TableKind, TableLoader, time_unit};
 
-use table::{Column, Table};
+use layout::Column;
+use table::Table;
 
 /// The most text that the numbers of one table may take. The resolved scenario has to stay below the size limit of an input.
 const LONGEST_NUMBERS: usize = 200_000_000;

@@ -14,6 +14,8 @@ pub(super) struct Names {
 impl Names {
     /// Returns the index of a label's name. Two labels may share one only if they differ in case alone.
     pub(super) fn index_of(&mut self, label: &str) -> Result<usize, String> {
+        // Markdown sets the names of rows in bold.
+        let label = label.trim_matches(['*', '`']);
         if let Some(&index) = self.by_label.get(label) {
             return Ok(index);
         }

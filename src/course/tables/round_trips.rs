@@ -9,8 +9,9 @@ use partita_host::MOST_ZONES;
 use partita_kernel::Span;
 
 use super::cells::is_value;
+use super::layout::Column;
 use super::names::Names;
-use super::table::{Column, Table};
+use super::table::Table;
 use super::{ReadFile, TableSource, push_value};
 
 /// The cells of pairs that were not measured.
@@ -31,17 +32,24 @@ pub(super) fn read(table: &Table, source: &TableSource) -> Result<Value, String>
     if has_columns || has_two_labels {
         let fields = [("from", &source.from), ("to", &source.to), ("column", &source.column)];
         let [from, to, value] = columns(table, fields)?;
+        table.checked_unit(value, matrix.unit)?;
         table.for_each_row(&mut |row| matrix.add(table, [row.filled(from)?, row.filled(to)?], row.cell(value)))?;
         return Ok(matrix.into_fields());
     }
 
     if table.header().len() < 2 {
-        return Err(format!(
-            "{} needs the names of the zones in its header and in its first column, and numbers are no names",
-            table.name
-        ));
+        let help = "If it is a list of pairs, choose its columns with \"from\", \"to\" and \"column\"";
+        return Err(format!("{} has no header with the names of its zones. {help}", table.name));
     }
     table.for_each_row(&mut |row| {
+        // Spaces cannot show that the corner is blank.
+        if row.cell(0) == table.header()[0] {
+            return Err(format!(
+                "the header has \"{}\" above the names of the rows: begin it with another cell",
+                row.cell(0)
+            ));
+        }
+
         for (column, to) in table.header().iter().enumerate().skip(1).filter(|(_, to)| !to.is_empty()) {
             matrix.add(table, [row.filled(0)?, to], row.cell(column))?;
         }

@@ -1,35 +1,21 @@
 //! The rows of a table as people save it: with any usual separator, titles and comments above the header, empty rows, or no header.
 
-use std::borrow::Cow;
-
 use csv::StringRecord;
-use serde::Deserialize;
 
 use partita_kernel::{NotText, Span, decode};
 use partita_scenario::{closest, time_unit};
 
 use super::cells::{Notation, is_value};
+use super::layout::{Column, Layout, likely_separator, separated};
+use super::row::{Row, filled_width, line_at, reader};
 
 const MOST_LINES: usize = 5_000_000;
 
 /// The lines that decide the separator, the header and the decimal mark.
 const FIRST_LINES: usize = 400;
 
-/// The separators that need no mention. The later ones are more likely to occur within a cell.
-const SEPARATORS: [&str; 5] = ["\t", ";", "|", ",", " "];
-
-/// The separator of a table with one column, which no text has.
-const NO_SEPARATOR: &str = "\x1f";
-
-/// The labels of a last row that is no measurement.
-const SUMMARIES: [&str; 7] = ["total", "sum", "mean", "average", "median", "max", "min"];
-
-#[derive(Deserialize)]
-#[serde(untagged, expecting = "a column is a title or a number from 1")]
-pub(super) enum Column {
-    Title(String),
-    Number(std::num::NonZeroUsize),
-}
+/// Words in the label of a row that is no measurement.
+const SUMMARIES: [&str; 7] = ["total", "sum", "mean", "average", "median", "count", "stddev"];
 
 pub(super) struct Table {
     /// What messages call the file.
@@ -38,57 +24,6 @@ pub(super) struct Table {
     delimiter: u8,
     layout: Layout,
     pub(super) notation: Notation,
-}
-
-/// The top of a table under one separator.
-struct Layout {
-    /// It is empty if the table has none.
-    header: Vec<String>,
-    /// Whether the header has a title that the scenario names.
-    is_named: bool,
-    first_row: Vec<String>,
-    /// The position of the first row in the text.
-    start: usize,
-}
-
-/// A row with at least one filled cell.
-pub(super) struct Row<'a>(&'a StringRecord);
-
-impl Row<'_> {
-    pub(super) fn cell(&self, column: usize) -> &str {
-        self.0.get(column).unwrap_or_default().trim()
-    }
-
-    pub(super) fn filled(&self, column: usize) -> Result<&str, String> {
-        match self.cell(column) {
-            "" => Err(format!("column {} is empty: fill it in, or delete the row", column + 1)),
-            cell => Ok(cell),
-        }
-    }
-
-    /// Returns the number of cells up to the last filled one.
-    pub(super) fn width(&self) -> usize {
-        (0..self.0.len()).rfind(|&column| !self.cell(column).is_empty()).map_or(0, |last| last + 1)
-    }
-
-    /// Without the space, `#general` may be a key, and `#N/A` is the error of a spreadsheet.
-    fn is_comment(&self) -> bool {
-        self.cell(0).strip_prefix('#').is_some_and(|rest| rest.chars().next().is_none_or(char::is_whitespace))
-    }
-
-    /// Whether it is the header that pandas writes for columns without names.
-    fn numbers_columns(&self) -> bool {
-        self.cell(0).is_empty() && (1..self.0.len()).all(|column| self.cell(column).parse() == Ok(column - 1))
-    }
-
-    fn cells(&self) -> Vec<String> {
-        self.0.iter().map(|cell| cell.trim().to_owned()).collect()
-    }
-
-    /// Returns the cells of a header. NumPy writes it as a comment.
-    fn titles(&self) -> Vec<String> {
-        self.0.iter().map(|cell| cell.trim().trim_start_matches('#').trim().to_owned()).collect()
-    }
 }
 
 impl Table {
@@ -107,6 +42,9 @@ impl Table {
         }
         if text.trim().is_empty() {
             return Err(format!("{name} is empty"));
+        }
+        if ["{", "[{", "[\n", "[\r"].iter().any(|start| text.trim_start().starts_with(start)) {
+            return Err(format!("{name} looks like JSON: save its records as CSV"));
         }
         if separator.is_some_and(|it| it.is_empty() || !it.is_ascii() || it.contains(['"', '\n', '\r'])) {
             return Err("a \"separator\" consists of ASCII characters other than quotes and line breaks".to_owned());
@@ -211,6 +149,9 @@ impl Table {
 
         let mut reader = reader(&self.text[*start..], self.delimiter);
         let mut record = StringRecord::new();
+        let at_line =
+            |position: usize, says: &str| format!("{}, line {}: {says}", self.name, line_at(&self.text, position));
+        let mut footer = Footer::default();
         while reader.read_record(&mut record).map_err(|error| format!("{}: {error}", self.name))? {
             let row = Row(&record);
             let is_last = start + reader.position().byte() as usize >= end_of_rows;
@@ -221,9 +162,6 @@ impl Table {
                 _ if is_last && record.as_slice().contains(['\n', '\r']) => {
                     Err("a quote in this row is not closed".to_owned())
                 }
-                _ if is_last && SUMMARIES.iter().any(|word| row.cell(0).eq_ignore_ascii_case(word)) => {
-                    Err("this row looks like a summary of the others: delete it".to_owned())
-                }
                 width if width > most => Err(format!("this row has {width} cells, but the table has {most} columns")),
                 // Nothing tells which cell is missing.
                 _ if record.len() < fewest => Err(format!("this row has only {} of {fewest} cells", record.len())),
@@ -231,106 +169,44 @@ impl Table {
             };
 
             let position = start + record.position().map_or(0, |position| position.byte() as usize);
-            taken.map_err(|says| format!("{}, line {}: {says}", self.name, line_at(&self.text, position)))?;
+            taken.map_err(|says| at_line(position, &says))?;
+            footer.follow(Row(&record).cell(0), position);
         }
-        Ok(())
-    }
-}
 
-impl Layout {
-    /// Finds the header, which has a wanted title or else precedes the first row with a value.
-    fn of(top: &str, separator: &str, wanted: &[&Column]) -> Option<Self> {
-        let top = separated(top, separator);
-        let records: Vec<_> = reader(&top, separator.as_bytes()[0]).into_records().flatten().collect();
-        let rows: Vec<_> = records.iter().map(Row).filter(|row| row.width() > 0).collect();
-
-        let is_wanted = |title: &String| {
-            wanted.iter().any(|it| matches!(it, Column::Title(it) if it.trim().eq_ignore_ascii_case(title)))
-        };
-        let named = rows.iter().position(|row| row.titles().iter().any(is_wanted));
-        let is_data = |row: &Row<'_>| {
-            !row.is_comment() && (named.is_some() || row.0.iter().any(is_value) && !row.numbers_columns())
-        };
-        let first = (named.map_or(0, |header| header + 1)..rows.len()).find(|&index| is_data(&rows[index]))?;
-
-        let may_be_header = |row: &Row<'_>| {
-            !row.cell(0).starts_with("sep=") && (!row.cell(0).starts_with('#') || row.width() == rows[first].width())
-        };
-        let header = named.or_else(|| rows[..first].iter().rposition(may_be_header));
-        let mut header = header.map_or_else(Vec::new, |header| rows[header].titles());
-
-        // A single cell above several columns is a title.
-        if header.len() == 1 && rows[first].width() > 1 && named.is_none() {
-            header.clear();
-        }
-        Some(Self {
-            header,
-            is_named: named.is_some(),
-            first_row: rows[first].cells(),
-            start: rows[first].0.position()?.byte() as usize,
-        })
-    }
-}
-
-/// Returns the first separator under which the header and the first row fit each other.
-fn likely_separator(top: &str, wanted: &[&Column], least_columns: usize) -> &'static str {
-    let needs_several = least_columns > 1
-        || wanted.len() > 1
-        || wanted.iter().any(|it| matches!(it, Column::Number(it) if it.get() > 1));
-    let single = Layout::of(top, NO_SEPARATOR, wanted);
-    let has_title = single.is_some_and(|layout| !layout.header.is_empty());
-
-    for separator in SEPARATORS {
-        let Some(Layout { header, is_named, first_row, .. }) = Layout::of(top, separator, wanted) else { continue };
-        let fits = match separator {
-            // A space also stands within a date, and before a unit.
-            " " => header.len() == first_row.len() || is_named && header.len() > 1,
-            // Under one title, `1,5` is a number.
-            "," if header.len() < 2 => needs_several || !has_title || filled_width(&first_row) == 1,
-            _ => header.len() != 1 || filled_width(&first_row) == 1,
-        };
-        if fits && (first_row.len() > 1 || is_named && header.len() > 1) {
-            return separator;
+        match footer.start() {
+            Some(position) => Err(at_line(position, "this row looks like a summary of the others: delete it")),
+            None => Ok(()),
         }
     }
-    NO_SEPARATOR
 }
 
-/// Returns the text with the first of the `separators` between all cells. Its lines keep their numbers.
-fn separated<'t>(text: &'t str, separators: &str) -> Cow<'t, str> {
-    let (first, others) = separators.split_at(1);
-    let text =
-        if others.is_empty() { Cow::Borrowed(text) } else { text.replace(|c| others.contains(c), first).into() };
-    match first {
-        " " => text.lines().map(|line| with_single_spaces(line) + "\n").collect(),
-        "|" => text.lines().flat_map(|line| [without_frame(line), "\n"]).collect(),
-        _ => text,
+/// Finds the rows at the end of a table that sum up the others, by their first cells.
+#[derive(Default)]
+struct Footer {
+    numbered_rows: usize,
+    /// The position of the first row without a number, and whether a numbered row has followed it.
+    first_labelled: Option<usize>,
+    is_mixed: bool,
+    last_summary: Option<usize>,
+}
+
+impl Footer {
+    fn follow(&mut self, label: &str, position: usize) {
+        if is_value(label) {
+            self.numbered_rows += 1;
+            self.is_mixed |= self.first_labelled.is_some();
+            self.last_summary = None;
+            return;
+        }
+
+        self.first_labelled.get_or_insert(position);
+        let mut words = label.split([' ', ':']);
+        let is_summary = words.any(|word| SUMMARIES.iter().any(|known| word.eq_ignore_ascii_case(known)));
+        self.last_summary = is_summary.then_some(position);
     }
-}
 
-/// A comment keeps a space that separates nothing.
-fn with_single_spaces(line: &str) -> String {
-    let line = line.split_whitespace().collect::<Vec<_>>().join(" ");
-    line.strip_prefix("# ").map(|rest| format!("#\u{a0}{rest}")).unwrap_or(line)
-}
-
-/// Removes the outer bars and the rules of a table in Markdown.
-fn without_frame(line: &str) -> &str {
-    let is_rule = line.contains("--") && line.chars().all(|c| "|-:+ ".contains(c));
-    let inner = line.trim().strip_prefix('|').and_then(|rest| rest.strip_suffix('|'));
-    if is_rule { "" } else { inner.unwrap_or(line) }
-}
-
-fn reader(text: &str, delimiter: u8) -> csv::Reader<&[u8]> {
-    csv::ReaderBuilder::new().delimiter(delimiter).has_headers(false).flexible(true).from_reader(text.as_bytes())
-}
-
-fn filled_width(cells: &[String]) -> usize {
-    cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1)
-}
-
-/// Returns the number of the first line from a position on that is not empty.
-fn line_at(text: &str, position: usize) -> usize {
-    let rest = text.get(position..).unwrap_or_default().trim_start_matches(['\r', '\n']);
-    text[..text.len() - rest.len()].replace("\r\n", "\n").split(['\n', '\r']).count()
+    fn start(&self) -> Option<usize> {
+        let follows_numbered_rows = self.numbered_rows > 1 && !self.is_mixed;
+        if follows_numbered_rows { self.first_labelled } else { self.last_summary }
+    }
 }

@@ -29,7 +29,7 @@ fn samples_read_alike_however_they_were_saved() {
         "1.5\n20\n",
         "ms\n1,5\n20\n",
         "# fsync\r\n\"1,5\"\r\n\r\n2e1",
-        "Disk\nlatency (ms)\n1.5,\n,\n20,\n",
+        "Disk\n\nlatency (ms)\n1.5,\n,\n20,\n",
         "1500 us\r0.02s\r",
     ];
     let named = [
@@ -71,6 +71,8 @@ fn no_row_is_dropped_in_silence() {
     check("a,b\n1,2\n", "add \"column\" to choose a column of a.csv; it has the columns \"a\", \"b\"");
     check("", "a.csv is empty");
     check("ms\n", "a.csv has no rows");
+    check("latency\n>5000\n10\n", "line 2: \">5000\" is not a time");
+    check("[{\"ms\": 1}]", "looks like JSON");
     check("#WERT!\n5\n", "line 1: \"#WERT!\" is not a time");
     check("latency (us)\n5\n", "counts in 1us, but \"unit\" is 1ms");
 
@@ -83,6 +85,7 @@ fn no_row_is_dropped_in_silence() {
     check("time,run\n1\n2,b\n", "line 2: this row has only 1 of 2 cells");
     check("run time size\n1 10 7\n2    7\n", "line 3: this row has only 2 of 3 cells");
     check("run,time\na,1\n\nTotal,1\n,\n", "line 4: this row looks like a summary");
+    check("run,time\n1,10\n2,30\nSumme,40\nAnzahl,2\n", "line 4: this row looks like a summary");
     check("tme,run\n1,a\n", "did you mean \"tme\"?");
     check("time,time\n1,2\n", "several columns");
     assert_refused(TableKind::Samples, "5\n", &json!({}), "line 1: 5 has no unit");
@@ -102,6 +105,8 @@ fn common_spellings_of_dates_give_the_same_times() {
         ["2023-11-30 23:59:59 UTC", "2023-12-01 00:00:01 UTC"],
         ["2023-11-30 23:59:59 +0000", "2023-12-01 00:00:01 +0000"],
         ["2023-11-30 23:59:59,250", "2023-12-01 00:00:01,250"],
+        ["11/30/23 23:59:59", "12/1/23 0:00:01"],
+        ["Nov 30 2023 23:59:59", "Dec 1 2023 00:00:01"],
         ["2023/11/30 23:59:59", "2023/12/01 00:00:01"],
         ["30.11.2023 23:59:59.5", "01.12.2023 00:00:01.5"],
         ["30/11/2023 23:59:59", "01/12/2023 00:00:01"],
@@ -121,8 +126,15 @@ fn common_spellings_of_dates_give_the_same_times() {
 
 #[test]
 fn a_date_may_have_its_own_column_and_pandas_may_number_the_columns() {
-    let text = "date time\n2024-01-01 10:00:00\n2024-01-02 10:00:05\n";
-    assert_eq!(read(TableKind::Log, text, &json!({ "time": "time" })).expect("a log")["times"], "0 86405000000000");
+    for text in [
+        "date time\n2024-01-01 10:00:00\n2024-01-02 10:00:05\n",
+        "time,n,day\n10:00:00,a,1/13/24\n10:00:05,b,1/14/24\n",
+    ] {
+        assert_eq!(
+            read(TableKind::Log, text, &json!({ "time": "time" })).expect("a log")["times"],
+            "0 86405000000000"
+        );
+    }
 
     let fields =
         read(TableKind::Samples, ",0\n0,10\n1,20\n", &json!({ "column": 2, "unit": "ns" })).expect("samples");
@@ -167,7 +179,7 @@ fn a_matrix_and_a_list_of_pairs_give_the_same_round_trips() {
     let texts = [
         ",US East,eu\nUS East,1,70\neu,,2\n",
         "Pings\nfrom/to\tUS East\teu\nUS East\t1ns\t70 ns\neu\t-\t2\n",
-        "| | US East | eu |\n|---|---|---|\n| US East | 1 | 70 |\n| eu | 0 | 2 |\n",
+        "| | US East | eu |\n|---|---|---|\n| **US East** | 1 | 70 |\n| eu | 0 | 2 |\n",
         "US East,US East,1\nUS East,eu,70\neu,eu,2\n",
         "from;to;rtt\nUS East;US East;1\nUS East;eu;70\neu;US East;N/A\neu;eu;2\n",
     ];
@@ -175,6 +187,15 @@ fn a_matrix_and_a_list_of_pairs_give_the_same_round_trips() {
         let expected = json!({ "zones": ["us_east", "eu"], "values": "1 70 - 2", "unit": "ns" });
         assert_eq!(read(TableKind::RoundTrips, text, &json!({ "unit": "ns" })), Ok(expected), "{text}");
     }
+
+    let aligned = read(TableKind::RoundTrips, "  a  b\na 1 70\nb 72 2\n", &json!({ "unit": "ns" }));
+    assert_eq!(aligned.expect("a matrix")["values"], "1 70 72 2");
+    assert_refused(
+        TableKind::RoundTrips,
+        "  a b c\na   1 2\nb 1   3\n",
+        &json!({ "unit": "ns" }),
+        "line 2: the header has",
+    );
 
     let source = json!({ "unit": "ns", "separator": "/:", "column": 1, "from": 2, "to": 3 });
     let fields = read(TableKind::RoundTrips, "70/a:b\n74/a:b\n", &source).expect("pairs");
