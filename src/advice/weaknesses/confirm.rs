@@ -118,7 +118,7 @@ fn confirmed(control: &Control, candidate: &Candidate, is_told: bool) -> Result<
 }
 
 /// Whether a fault adds hardly any bad requests. A rare flow may be close to its limit anyway, and then one of many runs misses it.
-fn differ_by_chance(runs: [&Observation; 2], share: &ShareGoal, phase: Phase) -> bool {
+pub(super) fn differ_by_chance(runs: [&Observation; 2], share: &ShareGoal, phase: Phase) -> bool {
     let [without, with] = runs.map(|run| tally_of(run, share, phase));
     let expected = without.bad_share() * with.due as f64;
     expected > 0.0 && (with.bad() as f64) < expected + 2.0 * (2.0 * expected).sqrt()

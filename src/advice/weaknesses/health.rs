@@ -6,17 +6,13 @@ use partita_scenario::Scenario;
 use partita_scenario::settings::design::Concern;
 
 use super::candidate::{Candidate, missed};
-use super::control::{Control, SHORTEST_WINDOW, affordable_time, has_endless_load};
+use super::control::{Control, SHORTEST_WINDOW, has_endless_load};
 use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
 use super::objectives::{self, DEFAULT_LIMIT};
 use super::result::{Obstacle, WeaknessId};
 use super::runner::Observation;
 use super::setup::{Peaks, Setup};
-use super::timeline::whole_seconds;
-
-/// The runs for a strict objective: the number of bad requests that it should allow in each, and the limit on all requests.
-const LONGER_RUNS: [(f64, f64); 2] = [(4.0, 20_000.0), (40.0, 100_000.0)];
-const LONGEST_RUN: Span = Span::from_secs(3_600);
+use super::strict;
 
 /// Returns the finding of a design that fails by itself.
 pub(super) fn candidate(control: &Control, scenario: &Scenario) -> Result<Option<Candidate>, Obstacle> {
@@ -60,36 +56,14 @@ fn miss_in_control_run(control: &Control) -> Option<Candidate> {
     first_miss(control, &control.run, &goals)
 }
 
-/// Judges objectives such as p99 or 99.9% as they are stated, in runs that grow until each is clearly met.
 fn missed_strict_objective(control: &Control) -> Result<Option<Candidate>, Obstacle> {
-    let mut open = objectives::uncapped(control.facts());
-    open.retain(|(goal, _)| !is_clearly_met(&control.run, goal));
+    let mut open = objectives::strict(control.facts());
+    open.retain(|objective| !strict::is_clearly_met(control, &control.run, Phase::Always, &objective.goal));
 
-    let mut found = None;
-    for (bad_requests, most_requests) in LONGER_RUNS {
-        let times = open.iter().map(|(goal, allowed)| {
-            let rate = goal.share().map_or(control.total_rate(), |share| control.rate(&share.scope.flows));
-            whole_seconds((bad_requests / allowed / rate).min(most_requests / control.total_rate()))
-        });
-        let Some(time) = times.max() else { break };
-
-        let mut setup = control.run.setup.without_goals().judging(Phase::Always, open.iter().map(|(goal, _)| goal));
-        if has_endless_load(control.facts()) {
-            setup.duration =
-                setup.duration.max(setup.warm_up + time.min(LONGEST_RUN.max(affordable_time(&control.run))));
-        }
-        let run = control.runner.measure(setup)?;
-        open.retain(|(goal, _)| !is_clearly_met(&run, goal));
-        found = first_miss(control, &run, open.iter().map(|(goal, _)| goal));
-    }
-    Ok(found)
-}
-
-/// Whether a run has so few bad requests that a design at the limit of the goal would rarely have had that luck.
-fn is_clearly_met(run: &Observation, goal: &Goal) -> bool {
-    let Some(share) = goal.share() else { return false };
-    let tally = run.timeline.tally_for(share, &run.setup.window(Phase::Always));
-    share.allowed * tally.due as f64 >= 3.0 + 2.0 * tally.bad() as f64
+    let usual = control.run.setup.without_goals();
+    let setup = |window| Setup { duration: usual.duration.max(usual.warm_up + window), ..usual.clone() };
+    let miss = strict::miss_in_longer_runs(control, Phase::Always, open, setup)?;
+    Ok(miss.and_then(|(run, goal)| first_miss(control, &run, [&goal])))
 }
 
 /// Judges the stated objectives with all logs at their own times, as far as one run may go. The steady load of the other runs lacks
@@ -106,7 +80,7 @@ fn missed_under_logs(control: &Control, scenario: &Scenario) -> Result<Option<Ca
     }
 
     let capped = objectives::of_file(facts).into_iter().map(|(_, goal)| goal).filter(|goal| goal.share().is_some());
-    let goals: Vec<_> = objectives::uncapped(facts).into_iter().map(|(goal, _)| goal).chain(capped).collect();
+    let goals: Vec<_> = objectives::strict(facts).into_iter().map(|objective| objective.goal).chain(capped).collect();
     let measured = scenario.warm_up..scenario.duration.min(scenario.warm_up + control.runner.longest_healthy_run());
     let setup = Setup { edits, ..Setup::healthy(control.run.setup.seed, measured) };
     Ok(first_miss(control, &control.runner.measure(setup.judging(Phase::Always, &goals))?, &goals))

@@ -8,12 +8,14 @@ use partita_scenario::settings::design::{Concern, Pacing};
 
 use super::candidate::{Candidate, missed};
 use super::claims::Claim;
-use super::control::{Control, JUDGED_REQUESTS, has_endless_load};
+use super::confirm::differ_by_chance;
+use super::control::{Control, JUDGED_REQUESTS, SHORTEST_WINDOW, has_endless_load};
 use super::experiment::{Experiment, Mode, Stage, Target};
 use super::goal::{Goal, Level, Scope};
 use super::result::{Mechanism, Obstacle, Question, WeaknessId};
 use super::runner::Observation;
 use super::setup::Setup;
+use super::strict;
 use super::suspicion::{
     CLEAR_MARGIN, cycle_of_ejections, is_clear_miss, is_deteriorating, is_suspect, may_come_in_waves,
 };
@@ -81,6 +83,49 @@ impl<'a> HeldRuns<'a> {
 
     /// Judges a claim with as few runs as decide it. In the `first` run of the experiment the fault has ended.
     pub(super) fn candidate(&mut self, first: &Observation, claim: &Claim) -> Result<Option<Candidate>, Obstacle> {
+        let found = self.miss_of_capped_goals(first, claim)?;
+        if found.as_ref().is_some_and(|candidate| candidate.finding.level == Level::Weakness) {
+            return Ok(found);
+        }
+        Ok(self.miss_of_strict_objectives(first, claim)?.or(found))
+    }
+
+    /// Finds harm that is too rare for a short window, as when one of 200 replicas hangs, and the file demands 99.9%.
+    fn miss_of_strict_objectives(&self, first: &Observation, claim: &Claim) -> Result<Option<Candidate>, Obstacle> {
+        let control = self.control;
+        let seen = self.longest().unwrap_or(first);
+        let cycle_of = |goal| cycle_of_ejections(control, seen, goal);
+
+        let objectives = strict::behind(control, &claim.goals);
+        let cycle = objectives.iter().filter_map(|objective| cycle_of(&objective.goal)).max().unwrap_or_default();
+        let mut open = objectives.clone();
+        if cycle.is_zero() {
+            open.retain(|objective| !strict::is_clearly_met(control, seen, Phase::During, &objective.goal));
+        }
+
+        // A window has whole cycles of ejections, or else it would have more or less than their share of the harm.
+        let setup = |window: Span| {
+            let window = window.max(first.setup.hold()).max(SHORTEST_WINDOW);
+            self.setup(if cycle.is_zero() {
+                window
+            } else {
+                cycle.times(window.as_nanos().div_ceil(cycle.as_nanos()))
+            })
+        };
+        let Some((run, goal)) = strict::miss_in_longer_runs(control, Phase::During, open, setup)? else {
+            return Ok(None);
+        };
+
+        // A design that is close to its limit anyway misses it in some of the many experiments.
+        let muted = control.runner.measure(Setup { is_muted: true, ..run.setup.clone() })?;
+        let is_chance = goal.share().is_some_and(|share| differ_by_chance([&muted, &run], share, Phase::During));
+        if is_chance || muted.misses(Phase::During, &goal) {
+            return Ok(None);
+        }
+        Ok(describe(control, self.experiment, &run, claim, &goal, run.setup.without_goals()))
+    }
+
+    fn miss_of_capped_goals(&mut self, first: &Observation, claim: &Claim) -> Result<Option<Candidate>, Obstacle> {
         let control = self.control;
         let experiment = self.experiment;
         let seen = first.setup.window(Phase::During);

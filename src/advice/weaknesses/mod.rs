@@ -35,6 +35,7 @@ mod search;
 mod setup;
 mod shared_limits;
 mod short_hunt;
+mod strict;
 mod suspicion;
 mod table;
 mod timeline;

@@ -28,23 +28,35 @@ pub(super) fn allowed_shares(concern: Concern) -> Option<(f64, f64)> {
     Some((stated, stated.max(if within.is_some() { FEWEST_LATE } else { FEWEST_FAILED })))
 }
 
-/// Returns the objectives that are too strict for a short window, with their stated limits, and each with the share that it allows.
-pub(super) fn uncapped(facts: &DesignFacts) -> Vec<(Goal, f64)> {
-    let mut goals = Vec::new();
+/// An objective that is too strict for a short window.
+#[derive(Clone)]
+pub(super) struct StrictObjective {
+    pub(super) phase: Phase,
+    /// The objective with its stated limit.
+    pub(super) goal: Goal,
+    /// The objective as a short window judges it.
+    pub(super) capped: Goal,
+    /// The stated share of bad requests.
+    pub(super) allowed: f64,
+}
+
+pub(super) fn strict(facts: &DesignFacts) -> Vec<StrictObjective> {
+    let mut objectives = Vec::new();
     for expectation in &facts.expectations {
         let Some((allowed, _)) = allowed_shares(expectation.concern).filter(|(stated, judged)| stated < judged)
         else {
             continue;
         };
 
-        let mut goal = stated(facts, expectation);
+        let capped = stated(facts, expectation);
+        let mut goal = capped.clone();
         match &mut goal.kind {
             GoalKind::Share(share) => share.allowed = allowed,
             GoalKind::Check { written, .. } => written.clone_from(&expectation.written),
         }
-        goals.push((goal, allowed));
+        objectives.push(StrictObjective { phase: expectation.phase, goal, capped, allowed });
     }
-    goals
+    objectives
 }
 
 pub(super) fn stated(facts: &DesignFacts, expectation: &StatedExpectation) -> Goal {

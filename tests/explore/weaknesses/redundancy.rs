@@ -206,3 +206,18 @@ fn an_external_service_fails_only_as_a_whole() {
         assert_bad_share(&review(&file), "isolation:bank.hang", 1.0, 0.0);
     }
 }
+
+/// A replica that hangs keeps its share of the requests, which is one in 200. That meets 99%, and misses 99.9% unless they are retried.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_strict_objective_is_judged_in_full_under_a_fault() {
+    let mut file = design(json!({ "api": handler(200, json!([{ "wait": "1ms" }])) }));
+    let weaknesses = |file: &Json| ids(&review(file), Level::Weakness);
+    assert!(weaknesses(&file).is_empty());
+
+    file["hypothesis"]["always"][0]["availability"]["at_least"] = json!("99.9%");
+    assert_bad_share(&review(&file), "redundancy:api.bad_replica", 1.0 / 200.0, 0.001);
+
+    file["clients"]["users"]["guards"] = json!([{ "retry": { "attempts": 2 } }, { "timeout": "100ms" }]);
+    assert!(weaknesses(&file).is_empty());
+}
