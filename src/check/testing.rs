@@ -19,6 +19,18 @@ pub(super) const fn cases(in_debug_code: u32) -> u32 {
     if cfg!(debug_assertions) { in_debug_code } else { 20 * in_debug_code }
 }
 
+/// Returns all orders of some indices.
+pub(super) fn permutations(of: &[usize]) -> Vec<Vec<usize>> {
+    if of.is_empty() {
+        return vec![Vec::new()];
+    }
+    let led_by = |(place, &first): (usize, &usize)| {
+        let rest = [&of[..place], &of[place + 1..]].concat();
+        permutations(&rest).into_iter().map(move |rest| [vec![first], rest].concat()).collect::<Vec<_>>()
+    };
+    of.iter().enumerate().flat_map(led_by).collect()
+}
+
 /// A value of the tests: 0 is nil.
 pub(super) fn value(number: i64) -> Value {
     if number == 0 { Value::Nil } else { Value::Int(number) }

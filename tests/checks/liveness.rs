@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use partita::check::{Check, Class, Verdict};
+use partita::check::{Class, Verdict};
 use partita::prelude::*;
 use partita::scenario::Run;
 use partita::scenario::input::boolean;
 use serde_json::{Value as Json, json};
 
-use crate::support::{assert_says, read_with, run, try_read_with};
+use crate::support::{self, assert_says, read_with, run, try_read_with};
 
 /// A kind that answers one request after the other, each when every other replica has said that it is there.
 struct RollCall {
@@ -133,15 +133,11 @@ fn split() -> Json {
     json!([{ "id": "split", "partition": { "groups": [["store-0"], ["store-1"], ["store-2"]], "at": "1s" } }])
 }
 
-fn liveness(run: &Run) -> &Check {
-    run.checks.iter().find(|check| check.name == "liveness").expect("it was asked for")
-}
-
 #[test]
 fn a_node_that_waits_for_ever_is_the_story() {
     let stuck = run(&read_with(&scenario(json!({ "roll_call": { "resends": false } }), split()), &registry()), 1);
     assert_eq!(stuck.verdict, Verdict::Refuted(Class::Liveness));
-    let check = liveness(&stuck);
+    let check = support::check(&stuck, "liveness");
     assert_eq!(check.observed, "8 of 8 operations not completed", "{}", check.explanation);
     assert_says(&check.explanation, &["store-0 waits for a pong of node 1 and a pong of node 2"]);
     let mended = run(&read_with(&scenario(json!({ "roll_call": { "resends": true } }), split()), &registry()), 1);
@@ -157,7 +153,7 @@ fn built_in_stores_say_what_they_wait_for() {
         scenario["network"] = json!({ "latency": "40ms" });
         scenario["hypothesis"] = json!({ "always": [{ "liveness": { "within": "50ms" } }] });
         let run = run(&read_with(&scenario, &registry()), 1);
-        assert_says(&liveness(&run).explanation, &[expected]);
+        assert_says(&support::check(&run, "liveness").explanation, &[expected]);
     };
     waits(json!({ "raft": { "replicas": 3 } }), "store-0 waits for votes in term 1 (it has 1 of 3)");
     waits(json!({ "majority_register": { "replicas": 3 } }), "store-0 waits for 1 of replicas 1, 2 to report");
@@ -168,7 +164,10 @@ fn what_no_client_asked_for_is_put_to_no_test() {
     let mut scenario = scenario(json!({ "roll_call": {} }), json!([]));
     scenario["clients"]["a"] = json!({ "calls": "store", "operations": { "script": [] } });
     let run = run(&read_with(&scenario, &registry()), 1);
-    assert_eq!((run.verdict, liveness(&run).observed.as_str()), (Verdict::Inconclusive, "not tested"));
+    assert_eq!(
+        (run.verdict, support::check(&run, "liveness").observed.as_str()),
+        (Verdict::Inconclusive, "not tested")
+    );
 }
 
 /// What holds a client, or lets its clock crawl, keeps it from ending its operations; so the run does not wait for it before
@@ -235,7 +234,7 @@ fn processes_that_die_by_a_fault_are_down_by_that_fault() {
     scenario["services"]["store"]["host"] = json!({ "restart_after": "1h" });
     let given_up = run(&read_with(&scenario, &registry()), 1);
     assert_eq!(given_up.verdict, Verdict::Refuted(Class::Liveness), "{:?}", given_up.checks);
-    assert!(liveness(&given_up).explanation.contains("waits for its process, which is down"));
+    assert!(support::check(&given_up, "liveness").explanation.contains("waits for its process, which is down"));
 }
 
 #[test]
@@ -264,7 +263,7 @@ fn a_core_gets_on_without_the_rest() {
         cores.insert(quorum.notes[0].clone());
         let everyone = of_core(json!({ "roll_call": { "admits": false } }), seed);
         assert_eq!(everyone.verdict, Verdict::Refuted(Class::Liveness), "seed {seed}");
-        assert!(liveness(&everyone).explanation.contains("waits for its process, which is down"));
+        assert!(support::check(&everyone, "liveness").explanation.contains("waits for its process, which is down"));
         // What says that it cannot serve without everyone is not held to it.
         let excused = of_core(json!({ "roll_call": {} }), seed);
         assert_eq!(excused.verdict, Verdict::Inconclusive, "seed {seed}: {:?}", excused.checks);

@@ -3,7 +3,7 @@
 use partita_check::{Figure, Quantity, Subject};
 use serde_json::{Value as Json, json};
 
-use super::{for_all, run, waits_for_stuck_call};
+use super::{expecting, for_all, run, waits_for_stuck_call};
 
 /// An expectation that the figure is at least its own value plus `excess` smallest units, and without an excess no more than that.
 fn bound(figure: &Figure, excess: u64) -> Option<Json> {
@@ -37,11 +37,7 @@ fn bound(figure: &Figure, excess: u64) -> Option<Json> {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_figure_can_be_bounded_exactly() {
     for_all(|file| {
-        let with = |expectations: &[Json]| {
-            let mut file = file.clone();
-            file["hypothesis"] = json!({ "always": expectations });
-            run(&file)
-        };
+        let with = |expectations: &[Json]| run(&expecting(file, json!(expectations)));
         let first = with(&[json!({ "figure": { "name": "operations", "at_least": 0 } })]);
         let [exact, beyond] =
             [0, 1].map(|excess| first.figures.iter().filter_map(|figure| bound(figure, excess)).collect::<Vec<_>>());

@@ -1,6 +1,5 @@
 //! The capacity of machines and the pools of calls: their part of the generator, and their laws.
 
-use partita_check::{Quantity, Subject};
 use partita_host::{CallLoss, SpanKind};
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
@@ -58,13 +57,7 @@ fn a_replica_refuses_connections_only_at_its_limit_and_counts_them() {
         let spans = run.spans.as_ref().expect("spans").all();
         for (name, service) in file["services"].as_object().expect("services") {
             let Some(limit) = service["host"]["max_connections"].as_u64() else { continue };
-            let count = |figure: &str| {
-                let subject = Subject::Service(name.clone());
-                match run.figures.iter().find(|it| it.name == figure && it.subject == subject).map(|it| it.quantity) {
-                    Some(Quantity::Count(count)) => count,
-                    other => panic!("{figure} of {name}: {other:?}"),
-                }
-            };
+            let count = |figure: &str| crate::support::count(&run, figure, name);
             let is_replica = |node: u32| run.homes[node as usize].service.as_ref() == Some(name);
             let lost =
                 spans.iter().filter(|it| it.kind == SpanKind::Call && it.loss.is_some() && is_replica(it.peer.0));

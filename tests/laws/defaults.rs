@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 
 use super::cases::for_a_sample;
 use super::fates::sound_system;
-use super::{each_with, for_all, generator, members, remove, run, shared, weaknesses};
+use super::{each_with, expecting, for_all, generator, members, remove, run, shared, weaknesses};
 use crate::support::reviews::{ids, review};
 use crate::support::{self, read};
 
@@ -118,8 +118,7 @@ fn both_spellings(file: &Json) -> Option<[Json; 2]> {
 #[test]
 fn an_empty_list_of_guards_changes_no_run() {
     for_all(|file| {
-        let mut file = file.clone();
-        file["hypothesis"] = json!({ "always": ["lost_writes", { "availability": { "at_least": "90%" } }] });
+        let file = expecting(file, json!(["lost_writes", { "availability": { "at_least": "90%" } }]));
         let Some(files) = both_spellings(&file) else { return false };
 
         let [omitted, written] = files.each_ref().map(run);

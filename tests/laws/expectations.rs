@@ -5,7 +5,7 @@ use partita::store::Promise;
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;
-use super::{for_all, read, run};
+use super::{expecting, for_all, read, run};
 
 /// The promises of the stores of a file, as expectations.
 fn promises(file: &Json) -> Vec<Json> {
@@ -45,11 +45,7 @@ fn an_added_expectation_changes_no_digest_and_no_other_check() {
             json!("stale_reads"),
             json!("invariants"),
         ]);
-        let with = |expectations: &[Json]| {
-            let mut file = file.clone();
-            file["hypothesis"] = json!({ "always": expectations });
-            run(&file)
-        };
+        let with = |expectations: &[Json]| run(&expecting(file, json!(expectations)));
         let place = file["seed"].as_u64().expect("a seed") as usize % all.len();
         let (one, many) = (with(&all[place..=place]), with(&all));
         assert_eq!(one.digest().value(), many.digest().value());

@@ -8,7 +8,7 @@ use partita_kernel::{Draw, Span, SplitMix64, Time};
 use serde_json::{Value as Json, json};
 
 use super::generator::surroundings::{Layer, Surroundings};
-use super::{for_all, for_all_from, harms, members, remove};
+use super::{expecting, for_all, for_all_from, harms, members, remove};
 use crate::support::{self, check, figure};
 
 const UNSAFE: Verdict = Verdict::Refuted(Class::Safety);
@@ -264,8 +264,7 @@ fn checks_equal_their_figures(file: &Json) -> bool {
         }
     }
 
-    let mut file = file.clone();
-    file["hypothesis"] = json!({ "always": expectations });
+    let file = expecting(file, json!(expectations));
     let judged = run(&file);
 
     for (check, &(measured, count, limit)) in judged.checks.iter().zip(&expected) {

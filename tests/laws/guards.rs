@@ -5,6 +5,7 @@ use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{assert_alike, each_with, for_all, healthy, members, remove, run, traced};
+use crate::support::extended;
 
 /// The scenario with `change` applied to each guard; `None` removes it.
 fn with_guards(file: &Json, change: impl Fn(&str, &Json) -> Option<Json>) -> Json {
@@ -20,9 +21,7 @@ fn with_guards(file: &Json, change: impl Fn(&str, &Json) -> Option<Json>) -> Jso
 
 /// `settings` with some fields replaced.
 fn but(settings: &Json, fields: Json) -> Json {
-    let mut settings = settings.clone();
-    settings.as_object_mut().expect("an object").extend(fields.as_object().expect("an object").clone());
-    settings
+    extended(settings.clone(), &fields)
 }
 
 #[test]

@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 
 use super::generator::STORES;
 use super::generator::surroundings::Surroundings;
-use super::{add_fault, duration_millis, for_all_from, members, run};
+use super::{add_fault, duration_millis, expecting, for_all_from, members, run};
 
 /// In some generated scenarios, wipes the disk of one replica of a store or queue, or lets every crash wipe the disks of one.
 pub fn add_to(file: &mut Json, case: u64) {
@@ -93,8 +93,7 @@ fn a_write_that_no_final_read_returns_is_not_kept() {
             return false;
         }
 
-        let mut file = file.clone();
-        file["hypothesis"] = json!({ "always": [{ "lost_writes": { "at_most": unreadable - 1 } }] });
+        let file = expecting(file, json!([{ "lost_writes": { "at_most": unreadable - 1 } }]));
         assert_ne!(run(&file).checks[0].verdict, Verdict::Holds, "{unreadable} writes are unreadable");
         true
     });

@@ -6,11 +6,10 @@ use partita_check::{FigureSpec, FigureUnit, Phase, Quantity, Subject};
 use partita_host::{Exchange, Key, NodeId, Reply, Tag};
 use serde_json::{Value as Json, json};
 
-use super::{each_with, for_all, healthy, members, read, run, shared, traced, waits_for_stuck_call};
+use super::{each_with, expecting, for_all, healthy, members, read, run, shared, traced, waits_for_stuck_call};
 
 fn figure(run: &Run, name: &str, subject: &Subject) -> Quantity {
-    let found = run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject);
-    found.map_or(Quantity::Nothing, |figure| figure.quantity)
+    crate::support::figure(run, name, subject).unwrap_or(Quantity::Nothing)
 }
 
 /// The nanoseconds of an interval that lie between the warm-up and the end of the load.
@@ -108,8 +107,7 @@ fn hits_equal_the_figures_and_each_judges_the_busiest_replica() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn figures_do_not_depend_on_what_a_run_keeps_and_no_share_exceeds_one() {
     for_all(|file| {
-        let mut file = file.clone();
-        file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": 0 } }] });
+        let file = expecting(file, json!([{ "availability": { "at_least": 0 } }]));
         let (scenario, kept) = (read(&file), traced(&file));
         assert_eq!(scenario.measure(scenario.seed).expect("a run").figures, kept.figures);
         for figure in

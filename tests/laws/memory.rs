@@ -6,10 +6,10 @@ use partita_explore::recheck;
 use partita_host::End;
 use partita_report::{TraceFile, TraceForm};
 use partita_scenario::{Needs, Run, Scenario};
-use serde_json::{Value as Json, json};
+use serde_json::json;
 
 use super::cases::for_a_sample;
-use super::{generator, run, traced};
+use super::{expecting, generator, run, traced};
 use crate::support::read;
 
 fn assert_same_result(one: &Run, other: &Run, what: &str) {
@@ -25,19 +25,13 @@ fn measured(scenario: &Scenario) -> Run {
     scenario.measure(scenario.seed).expect("a run")
 }
 
-fn with_hypothesis(file: &Json, always: Json) -> Json {
-    let mut file = file.clone();
-    file["hypothesis"] = json!({ "always": always });
-    file
-}
-
 /// A traced run keeps every call. Each hypothesis needs other calls.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_equal_those_of_a_run_that_keeps_every_call() {
     for_a_sample(4, generator::scenario, |file| {
-        let of_callers = with_hypothesis(file, json!([{ "availability": { "at_least": "99%" } }]));
-        let of_data = with_hypothesis(file, json!(["lost_writes", "doubled", "stale_reads"]));
+        let of_callers = expecting(file, json!([{ "availability": { "at_least": "99%" } }]));
+        let of_data = expecting(file, json!(["lost_writes", "doubled", "stale_reads"]));
 
         let mut has_inner_reads = false;
         for file in [file, &of_callers, &of_data] {

@@ -65,6 +65,13 @@ fn healthy(file: &Json) -> Json {
     file
 }
 
+/// The same scenario with only these expectations, which must always hold.
+fn expecting(file: &Json, always: Json) -> Json {
+    let mut file = file.clone();
+    file["hypothesis"] = json!({ "always": always });
+    file
+}
+
 fn remove(object: &mut Json, names: &[&str]) {
     object.as_object_mut().expect("an object").retain(|name, _| !names.contains(&name.as_str()));
 }

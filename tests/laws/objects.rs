@@ -7,15 +7,9 @@ use partita::load::History;
 use partita_check::{Budget, Class, Consistency, Consistent, Verdict, linearizable_as_asked};
 use partita_import::{Nil, ObjectKind};
 use partita_report::{history_edn, history_edn_of, history_lines, history_lines_of};
-use serde_json::{Value as Json, json};
+use serde_json::json;
 
-use super::{for_all, read, run};
-
-fn expecting(file: &Json, always: Json) -> Json {
-    let mut file = file.clone();
-    file["hypothesis"] = json!({ "always": always });
-    file
-}
+use super::{expecting, for_all, read, run};
 
 /// An export judges all clients of a store together, so the law is about stores that clients reach through one service. An
 /// application exports a history for each of its data checks.

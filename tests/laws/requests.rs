@@ -10,7 +10,7 @@ use partita_host::{Key, Reply, Request, SpanKind};
 use serde_json::{Value as Json, json};
 
 use super::defaults::DRIVER_FIELDS;
-use super::{each_with, for_all, healthy, read, remove, run, shared};
+use super::{each_with, expecting, for_all, healthy, read, remove, run, shared};
 
 #[test]
 fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
@@ -108,8 +108,7 @@ fn counted<'r>(run: &'r Run, file: &Json) -> Vec<&'r Operation> {
 
 /// The account of the only expectation, which is this one.
 fn account(file: &Json, expectation: Json) -> (Run, String) {
-    let mut file = file.clone();
-    file["hypothesis"] = json!({ "always": [expectation] });
+    let file = expecting(file, json!([expectation]));
     let run = run(&file);
     let check = run.checks.iter().find(|check| expectation.get(check.name.as_str()).is_some()).expect("the check");
     let account = crate::support::after_weakness(&run, check).lines().next().unwrap_or_default().to_owned();
@@ -234,8 +233,7 @@ fn a_planted_cause_is_named_and_no_other() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_shrunk_scenario_fails_for_the_same_largest_cause() {
     for_all(|file| {
-        let mut file = file.clone();
-        file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "100%" } }] });
+        let file = expecting(file, json!([{ "availability": { "at_least": "100%" } }]));
         let (scenario, run) = (read(&file), run(&file));
         // Shrinking costs dozens of runs, so half of the cases do.
         let signature = |run: &partita::scenario::Run| run.checks[0].signature();

@@ -177,11 +177,7 @@ fn consistency_costs_latency_without_a_partition() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_partition_costs_availability_or_freshness() {
     let during = |client: &str| Subject::ClientDuringFaults(client.to_owned());
-    let store = Subject::Service("store".to_owned());
-    let count = |run: &Run, name: &str| match figure(run, name, &store) {
-        Quantity::Count(count) => count,
-        other => panic!("{name}: {other:?}"),
-    };
+    let count = |run: &Run, name: &str| support::count(run, name, "store");
     let availability = |run: &Run, client: &str| match figure(run, "availability", &during(client)) {
         Quantity::Share(ppb) => ppb,
         other => panic!("{client}: {other:?}"),

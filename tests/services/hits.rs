@@ -1,10 +1,10 @@
 //! `hits` counts the reads that a cache did not serve, however it is used.
 
-use partita::check::{Quantity, Verdict};
+use partita::check::Verdict;
 use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
-use super::{check, figure, of_service, run, scenario, traced};
+use super::{check, count, run, scenario, traced};
 
 /// 50 reads a second of one key for 4 s after the warm-up, with this fault in half of that time.
 fn parts(mut client: Json, family: &str, mut fault: Json) -> Json {
@@ -21,10 +21,7 @@ fn through(step: &Json, cache: &Json) -> Json {
 }
 
 fn hits_and_misses(run: &Run) -> [u64; 2] {
-    ["cache_hits", "cache_misses"].map(|name| match figure(run, name, &of_service("redis")) {
-        Some(Quantity::Count(count)) => count,
-        other => panic!("{name}: {other:?}"),
-    })
+    ["cache_hits", "cache_misses"].map(|name| count(run, name, "redis"))
 }
 
 #[test]

@@ -3,16 +3,13 @@
 use partita::check::Verdict;
 use serde_json::{Value as Json, json};
 
+use super::objects::handler;
 use super::run;
 use crate::support::by_tier;
 
 /// Three attempts, between which thousands of other operations pass.
 fn slow_retries() -> Json {
     json!([{ "retry": { "attempts": 3, "resend_writes": true, "backoff": { "initial": "1s", "jitter": "none" } } }, { "timeout": "50ms" }])
-}
-
-fn handler(steps: Json) -> Json {
-    json!({ "handler": { "replicas": 1, "steps": steps } })
 }
 
 /// A load that fills the table of recent keys several times, except in a debug build.

@@ -68,10 +68,7 @@ fn a_queue_tells_how_long_its_backlog_lasted() {
     let crash = json!([{ "id": "gone", "crash": { "where": ["clerks-0"], "at": "5s", "for": "2s" } }]);
     let client = json!({ "arrivals": { "constant": "20/s" }, "operations": { "append": 1 } });
     let run = run(&services, &json!({ "clients": client, "faults": crash, "settle": "5s" }));
-    let figure = |name: &str| {
-        let mut of_queue = run.figures.iter().filter(|figure| figure.subject == of_service("api"));
-        of_queue.find(|figure| figure.name == name).map(|figure| figure.quantity)
-    };
+    let figure = |name: &str| super::figure(&run, name, &of_service("api"));
     let Some(Quantity::Count(most)) = figure("most_waiting") else { panic!("{:?}", run.figures) };
     let Some(Quantity::Time(gone)) = figure("backlog_gone_after") else { panic!("{:?}", run.figures) };
     let Some(Quantity::Time(waited)) = figure("waited") else { panic!("{:?}", run.figures) };

@@ -67,7 +67,7 @@ use partita::scenario::{Document, Registry, Run, Scenario};
 use partita_check::{Quantity, Subject};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, check, figure};
+use crate::support::{self, check, count, figure};
 
 /// A scenario of these services and other parts: messages take 1 ms, and clients call `api` once.
 fn scenario(registry: &Registry, services: &Json, parts: &Json) -> Scenario {
@@ -173,14 +173,6 @@ fn share(run: &Run, name: &str, subject: &Subject) -> f64 {
 fn seconds(run: &Run, name: &str, subject: &Subject) -> f64 {
     match figure(run, name, subject) {
         Some(Quantity::Time(time)) => time.as_nanos() as f64 / 1e9,
-        other => panic!("{name}: {other:?}"),
-    }
-}
-
-/// A figure of a service that is a count.
-fn count(run: &Run, name: &str, service: &str) -> u64 {
-    match figure(run, name, &of_service(service)) {
-        Some(Quantity::Count(count)) => count,
         other => panic!("{name}: {other:?}"),
     }
 }

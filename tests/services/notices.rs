@@ -28,9 +28,7 @@ fn notified(queue: &Json, faults: &Json) -> Run {
 }
 
 fn never(run: &Run) -> Quantity {
-    let is_it =
-        |figure: &&partita::check::Figure| figure.name == "never_notified" && figure.subject == of_service("inbox");
-    run.figures.iter().find(is_it).expect("a queue that notifies").quantity
+    super::figure(run, "never_notified", &of_service("inbox")).expect("a queue that notifies")
 }
 
 #[test]

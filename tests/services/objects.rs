@@ -8,7 +8,7 @@ use super::{check, figure, of_service, run, scenario, script};
 
 const UNSAFE: Verdict = Verdict::Refuted(Class::Safety);
 
-fn handler(steps: Json) -> Json {
+pub(super) fn handler(steps: Json) -> Json {
     json!({ "handler": { "replicas": 1, "steps": steps } })
 }
 

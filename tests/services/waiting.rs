@@ -1,18 +1,8 @@
 //! Caches and workers against simple models.
 
-use partita::check::Quantity;
-use partita::scenario::Run;
 use serde_json::json;
 
-use super::{of_service, run, share};
-
-fn counted(run: &Run, name: &str, service: &str) -> u64 {
-    let figure = run.figures.iter().find(|figure| figure.name == name && figure.subject == of_service(service));
-    match figure.map(|figure| figure.quantity) {
-        Some(Quantity::Count(count)) => count,
-        other => panic!("{name}: {other:?}"),
-    }
-}
+use super::{count, of_service, run, share};
 
 /// One reader after another: the hits are those of a list in which the object that was read last stands first.
 #[test]
@@ -34,8 +24,8 @@ fn a_cache_hits_as_often_as_a_list_of_the_last_objects() {
             known.truncate(capacity);
         }
         assert!(hits > 50, "{hits}");
-        assert_eq!(counted(&run, "cache_hits", "api"), hits, "{capacity}");
-        assert_eq!(counted(&run, "cache_misses", "api"), run.load_operations().len() as u64 - hits);
+        assert_eq!(count(&run, "cache_hits", "api"), hits, "{capacity}");
+        assert_eq!(count(&run, "cache_misses", "api"), run.load_operations().len() as u64 - hits);
     }
 }
 

@@ -24,8 +24,7 @@ fn file(settings: &Json) -> Json {
 }
 
 fn figure(run: &Run, name: &str) -> Option<Quantity> {
-    let of_store = run.figures.iter().filter(|figure| figure.subject == Subject::Service("db".to_owned()));
-    of_store.filter(|figure| figure.name == name).map(|figure| figure.quantity).next()
+    crate::support::figure(run, name, &Subject::Service("db".to_owned()))
 }
 
 fn count(run: &Run, name: &str) -> u64 {

@@ -16,3 +16,11 @@ pub fn check<'r>(run: &'r Run, name: &str) -> &'r Check {
 pub fn figure(run: &Run, name: &str, subject: &Subject) -> Option<Quantity> {
     run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject).map(|figure| figure.quantity)
 }
+
+/// Returns a figure of a service that is a count.
+pub fn count(run: &Run, name: &str, service: &str) -> u64 {
+    match figure(run, name, &Subject::Service(service.to_owned())) {
+        Some(Quantity::Count(count)) => count,
+        other => panic!("{name}: {other:?}"),
+    }
+}

@@ -4,7 +4,8 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::testing::{
-    brute_force, brute_force_in_sessions, cases, draws, history, of_plain_operations, perform, performed, value,
+    brute_force, brute_force_in_sessions, cases, draws, history, of_plain_operations, perform, performed,
+    permutations, value,
 };
 use partita_host::{Key, Request};
 use partita_load::Outcome;
@@ -316,18 +317,6 @@ fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool 
         })
     };
     permutations(&writes).iter().any(|order| explains(order))
-}
-
-fn permutations(of: &[usize]) -> Vec<Vec<usize>> {
-    let mut all = vec![Vec::new()];
-    for &next in of {
-        let with = |order: &Vec<usize>| {
-            let order = order.clone();
-            (0..=order.len()).map(move |place| [&order[..place], &[next], &order[place..]].concat())
-        };
-        all = all.iter().flat_map(with).collect();
-    }
-    all
 }
 
 proptest! {

@@ -8,7 +8,7 @@ use super::{assert_bad_share, design, handler, kept_design};
 use crate::support::reviews::{finding, review};
 
 #[track_caller]
-fn assert_fails(file: &Json, id: &str) -> Review {
+pub(super) fn assert_fails(file: &Json, id: &str) -> Review {
     let review = review(file);
     assert_eq!(finding(&review, id).level, Level::Weakness);
     review

@@ -5,6 +5,7 @@ use partita_advice::weaknesses::{Answer, Grade, Level, Mode, Question, WeaknessS
 use partita_explore::Pool;
 use serde_json::{Value as Json, json};
 
+use super::bad_requests::assert_fails;
 use super::{assert_passes, design, handler, kept_design};
 use crate::support::reviews::{finding, review};
 use crate::support::{by_tier, document, in_parallel, read};
@@ -15,18 +16,13 @@ fn writing(operation: &str, services: Json) -> Json {
     file
 }
 
-#[track_caller]
-fn assert_weakness(file: &Json, id: &str) {
-    assert_eq!(finding(&review(file), id).level, Level::Weakness);
-}
-
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn resent_writes_need_deduplication() {
     for (operation, id) in [("append", "data:api.doubled"), ("add", "data:api.inconsistent")] {
         let mut file = writing(operation, json!({ "api": { "primary_replica": { "replicas": 1 } } }));
         file["clients"]["users"]["guards"] = json!([{ "retry": { "resend_writes": true } }]);
-        assert_weakness(&file, id);
+        assert_fails(&file, id);
 
         file["services"]["api"]["primary_replica"]["deduplicate"] = json!(true);
         assert_passes(&file, Question::Data);
@@ -39,7 +35,7 @@ fn a_dual_write_is_found_unless_the_second_is_optional() {
     let steps = json!([{ "call": "orders" }, { "call": "index" }]);
     let mut file =
         writing("insert", json!({ "api": handler(1, steps), "orders": { "single": {} }, "index": { "single": {} } }));
-    assert_weakness(&file, "data:index.inconsistent");
+    assert_fails(&file, "data:index.inconsistent");
 
     file["services"]["api"]["handler"]["steps"][1]["optional"] = json!(true);
     assert_passes(&file, Question::Data);
@@ -51,14 +47,14 @@ fn dead_letters_are_lost_unless_a_queue_keeps_them() {
     let queue = json!({ "queue": { "visibility_timeout": "8s", "max_receives": 3 } });
     let workers = json!({ "handler": { "from": { "queue": "api", "at_once": 4 }, "steps": [{ "call": "db" }] } });
     let mut file = writing("insert", json!({ "api": queue, "workers": workers, "db": { "single": {} } }));
-    assert_weakness(&file, "data:db.lost");
+    assert_fails(&file, "data:db.lost");
 
     file["services"]["parked"] = json!({ "queue": {} });
     file["services"]["api"]["queue"]["dead_letters_to"] = json!("parked");
     assert_eq!(finding(&review(&file), "data:db.dead_letters").level, Level::Note);
 
     file["hypothesis"]["always"] = json!([{ "of": "api", "figure": { "name": "dead_letters", "at_most": 0 } }]);
-    assert_weakness(&file, "data:db.dead_letters");
+    assert_fails(&file, "data:db.dead_letters");
 }
 
 #[test]
@@ -68,7 +64,7 @@ fn faults_meet_a_script_that_starts_late() {
     let append = |it| json!({ "number": it, "at": format!("{}ms", 25_000 + 50 * it), "append": { "key": 900, "element": it } });
     let script = Json::from_iter((0..60).map(append));
     file["clients"]["late"] = json!({ "calls": "api", "operations": { "script": script }, "resend_writes": true });
-    assert_weakness(&file, "data:api.doubled");
+    assert_fails(&file, "data:api.doubled");
 }
 
 #[test]
@@ -83,7 +79,7 @@ fn a_crash_keeps_nothing_that_was_not_synced() {
     ] {
         file["seed"] = json!(seed);
         file["services"]["db"]["single"]["sync"] = sync;
-        assert_weakness(&file, "data:db.lost");
+        assert_fails(&file, "data:db.lost");
     }
 
     file["services"]["db"]["single"] = json!({});

@@ -2,8 +2,9 @@
 //! order of the transactions and every visibility relation.
 
 use super::oracle::{perform, precedes};
-use super::weak::{for_some_fates, is_list, keys, permutations, written};
+use super::weak::{for_some_fates, is_list, keys, written};
 use super::*;
+use crate::testing::permutations;
 
 /// Whether some order and visibility relation explain all reads. A transaction sees its session's earlier
 /// transactions, and with `is_causal` visibility is transitive. Each read of a list must be a prefix of the final

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::oracle::precedes;
 use super::*;
+use crate::testing::permutations;
 
 /// An order of an object's writers, and the reads-from pairs that go with it.
 struct Choice {
@@ -163,17 +164,6 @@ fn is_acyclic(history: &TransactionHistory, order: Order, took_effect: &[bool], 
         left.retain(|&index| index != first);
     }
     true
-}
-
-pub(super) fn permutations(of: &[usize]) -> Vec<Vec<usize>> {
-    if of.is_empty() {
-        return vec![Vec::new()];
-    }
-    let led_by = |(place, &first): (usize, &usize)| {
-        let rest = [&of[..place], &of[place + 1..]].concat();
-        permutations(&rest).into_iter().map(move |rest| [vec![first], rest].concat()).collect::<Vec<_>>()
-    };
-    of.iter().enumerate().flat_map(led_by).collect()
 }
 
 pub(super) fn keys(history: &TransactionHistory) -> BTreeSet<Key> {
