@@ -88,7 +88,9 @@ static ROWS: &[FigureSpec] = &[
     // The load of a service or of a shard.
     row("busy", Share, Service, Load, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Busy),
     row("wasted", Share, Service, Load, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Wasted),
-    row("most_waiting", Count, Service, Work, EndIfOtherIsZero("most_waiting")).showing(Symptom::Waits),
+    row("most_waiting", Count, Service, Work, EndIfOtherIsZero("most_waiting"))
+        .showing(Symptom::Waits)
+        .kept_by_host(),
     row("backlog_gone_after", Time, Service, Load, EndIfOtherIsZero("most_waiting")).showing(Symptom::Waits),
     row(WAITED, Time, Service, Work, EndIfOtherIsZero("most_waiting"))
         .main()
@@ -106,7 +108,7 @@ static ROWS: &[FigureSpec] = &[
     row("replica_time", Time, Service, Load, Middle).main().costing(Concern::Resources).showing(Symptom::Busy),
     row("fewest_ready_replicas", Count, Service, Load, Middle).worse_if_lower().showing(Symptom::Unready),
     row("unready_time", Time, Service, Load, Middle).showing(Symptom::Unready),
-    row("restarts", Count, Service, Load, Middle).costing(Concern::Resources).showing(Symptom::Kills),
+    row("restarts", Count, Service, Load, Middle).costing(Concern::Resources).showing(Symptom::Kills).kept_by_host(),
     // Stores.
     row("time_to_new_leader", Time, Service, Work, End).showing(Symptom::Elections),
     row("leader_changes", Count, Service, Work, End).showing(Symptom::Elections),
@@ -157,7 +159,7 @@ static ROWS: &[FigureSpec] = &[
     row("notified_p99", Time, Service, Work, Middle).without_time_suffix().showing(Symptom::Notices),
     row("never_notified", Count, Service, Work, Middle).costing(Concern::Work).showing(Symptom::Notices),
     // Consumer groups.
-    row(GROUP_LAG, Count, Service, Work, Middle).costing(Concern::Clients).showing(Symptom::Lag),
+    row(GROUP_LAG, Count, Service, Work, Middle).costing(Concern::Clients).showing(Symptom::Lag).kept_by_host(),
     row("rebalances", Count, Service, Work, Middle).showing(Symptom::Lag),
     row("expired_messages", Count, Service, GivenUp, EndIfZero).costing(Concern::Work).showing(Symptom::Lag),
     row("failed_messages", Count, Service, Work, Middle).by(Declaration).showing(Symptom::FailedWork),

@@ -18,6 +18,8 @@ pub struct FigureSpec {
     pub is_main: bool,
     /// For a count that nodes keep: the subjects that report it as zero even if the event never occurred.
     pub counted_by: Option<CountedBy>,
+    /// Whether the host has its value, so that it takes no pass over the histories of the services.
+    pub is_kept_by_host: bool,
     /// The part of a run that it covers.
     pub extent: FigureExtent,
     /// Whether the value of a service with several groups of stores is the sum over the groups, and not their maximum.
@@ -174,6 +176,7 @@ pub(super) const fn row(
         has_time_suffix: matches!(unit, FigureUnit::Time),
         is_main: false,
         counted_by: None,
+        is_kept_by_host: false,
         extent,
         adds_up: false,
         share_of: None,
@@ -210,7 +213,11 @@ impl FigureSpec {
     }
 
     pub(super) const fn by(self, counted_by: CountedBy) -> Self {
-        Self { counted_by: Some(counted_by), ..self }
+        Self { counted_by: Some(counted_by), ..self.kept_by_host() }
+    }
+
+    pub(super) const fn kept_by_host(self) -> Self {
+        Self { is_kept_by_host: true, ..self }
     }
 
     pub(super) const fn adding_up(self) -> Self {

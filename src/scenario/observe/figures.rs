@@ -1,12 +1,11 @@
 //! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
 use partita_check::{Figure, FigureSpec, Phase, Quantity, load_figures, mean_latency_of, performance_figures};
-use partita_host::{GROUP_LAG, WAITING_SHARE};
+use partita_host::WAITING_SHARE;
 
 use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
-use crate::observe::gauges::RESTARTS;
 use crate::observe::{batches, elections, endpoints, measures, outages};
 use crate::run::ending::Moment;
 
@@ -21,7 +20,7 @@ impl FinishedRun<'_> {
     pub(crate) fn figures_named(&self, services: &[ServiceEvidence<'_>], names: &[&str]) -> Vec<Figure> {
         let mut figures = if names.is_empty() {
             Vec::new()
-        } else if names.iter().all(|name| is_count_of_host(name)) {
+        } else if names.iter().all(|name| FigureSpec::named(name).is_some_and(|row| row.is_kept_by_host)) {
             self.figures_of_host()
         } else {
             self.figures(services).to_vec()
@@ -84,10 +83,4 @@ impl FinishedRun<'_> {
         }
         figures
     }
-}
-
-/// Whether all figures of this name are among [those of the host](FinishedRun::figures_of_host).
-fn is_count_of_host(name: &str) -> bool {
-    let is_counted_by_nodes = FigureSpec::named(name).is_some_and(|row| row.counted_by.is_some());
-    is_counted_by_nodes || [GROUP_LAG, RESTARTS, "most_waiting"].contains(&name)
 }
