@@ -17,8 +17,6 @@ pub struct Slice {
     pub metrics: Metrics,
     /// The number of answered reads in the slice.
     pub reads: u64,
-    /// The number of stale reads in the slice.
-    pub stale_reads: u64,
 }
 
 /// The history in slices of `width` (at least a nanosecond), from time 0 to the last intended start, without a gap.
@@ -33,14 +31,13 @@ pub fn series(history: &History, width: Span) -> Vec<Slice> {
         let (mine, later) = rest.split_at(rest.partition_point(|operation| slice_of(operation) <= number));
         rest = later;
         let metrics = Metrics::of_operations(mine.iter().copied().map(Counted::One));
-        Slice { start: Time::from_nanos(number * width), metrics, reads: 0, stale_reads: 0 }
+        Slice { start: Time::from_nanos(number * width), metrics, reads: 0 }
     };
     let mut slices: Vec<_> = (0..slices).map(slice).collect();
     for read in freshness(history) {
         let number = slice_of(&history.operations[read.read]);
         if let Some(slice) = usize::try_from(number).ok().and_then(|number| slices.get_mut(number)) {
             slice.reads += 1;
-            slice.stale_reads += u64::from(read.stale.is_some());
         }
     }
     slices
@@ -135,7 +132,7 @@ mod tests {
 
     use super::*;
     use crate::testing::{draws, perform};
-    use crate::{Phase, Windows, stale_reads};
+    use crate::{Phase, Windows};
 
     proptest! {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
@@ -155,8 +152,6 @@ mod tests {
             prop_assert_eq!(all, history.operations.len() as u64);
             let reads: u64 = slices.iter().map(|slice| slice.reads).sum();
             prop_assert_eq!(reads, freshness(&history).len() as u64);
-            let stale: u64 = slices.iter().map(|slice| slice.stale_reads).sum();
-            prop_assert_eq!(stale, stale_reads(&history).len() as u64);
         }
 
         #[test]

@@ -21,7 +21,7 @@ mod trace;
 mod zipf;
 
 pub use agenda::{Agenda, EventId, Fired, Full};
-pub use counter::{FateKey, LinkKey, SplitMix64};
+pub use counter::{FateKey, LinkKey, SplitMix64, finalise};
 pub use digest::Digest;
 pub use draw::Draw;
 pub use hash::{StableHasher, stable_hash, stable_hash_str};

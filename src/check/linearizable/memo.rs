@@ -1,11 +1,6 @@
 //! The set of configurations that a search has visited: exact, compact, with a fixed hash.
 
-/// Mixes 64 bits well (the finalizer of splitmix64; Steele, Lea, Flood 2014).
-const fn mix(mut bits: u64) -> u64 {
-    bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    bits ^ (bits >> 31)
-}
+use partita_kernel::finalise;
 
 /// A bit set whose hash is updated in constant time per change (Zobrist 1970).
 #[derive(Clone, Debug)]
@@ -21,7 +16,7 @@ impl Bits {
 
     pub(super) fn flip(&mut self, bit: u32) {
         self.words[bit as usize / 64] ^= 1 << (bit % 64);
-        self.hash ^= mix(u64::from(bit).wrapping_add(0x9e37_79b9_7f4a_7c15));
+        self.hash ^= finalise(u64::from(bit).wrapping_add(0x9e37_79b9_7f4a_7c15));
     }
 
     pub(super) const fn words(&self) -> usize {
@@ -50,7 +45,7 @@ impl Memo {
 
     /// Adds a pair, and returns `false` if it was already present.
     pub(super) fn insert(&mut self, number: u64, bits: &Bits) -> bool {
-        let hash = mix(number) ^ bits.hash;
+        let hash = finalise(number) ^ bits.hash;
         let mask = self.table.len() - 1;
         let mut place = fold(hash) & mask;
         while self.table[place] != 0 {

@@ -167,8 +167,6 @@ pub struct Exchange {
     pub ended: Option<(Time, Result<Reply, CallError>)>,
     /// The time at which the callee replied; `None` if it has not, or has only refused.
     pub answered: Option<Time>,
-    /// The request for which the call was made, if the caller has set it.
-    pub reply_to: Option<ReplyTo>,
 }
 
 /// A delivered completion notice ([`Context::notify`](crate::Context::notify)).
@@ -244,7 +242,6 @@ impl OpenCalls {
             Some(call) => call.trail = Some(trail),
             None => drop(self.orphaned_trails.insert(id, trail)),
         }
-        self.kept.get_mut(id).into_iter().for_each(|exchange| exchange.reply_to = trail.reply_to);
     }
 
     #[inline]

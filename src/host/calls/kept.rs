@@ -66,7 +66,7 @@ impl KeptCalls {
         if is_needed || self.keeps_optional {
             self.optional_count += u64::from(!is_needed);
             let asked = Arc::clone(asked);
-            self.push(id, Exchange { caller, callee, asked, made, ended: None, answered: None, reply_to: None });
+            self.push(id, Exchange { caller, callee, asked, made, ended: None, answered: None });
         }
     }
 

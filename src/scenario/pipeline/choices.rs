@@ -156,11 +156,6 @@ impl RunInProgress<'_> {
         conclude(self.active, ended_early, None, Needs::CAUSES, false)
     }
 
-    /// The name of a node.
-    pub fn name(&self, node: NodeId) -> &str {
-        self.active.simulation.name(node)
-    }
-
     fn step(&mut self) {
         self.is_gathered = false;
         let step = if self.active.is_idle() { self.active.next_step() } else { self.active.simulation.run_one() };

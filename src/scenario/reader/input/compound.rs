@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use serde_json::{Map, Value, json};
 
+use super::declared::Declaration;
 use super::outline::{Deferred, Domain, Outline};
 use super::scalars::{NAME_PATTERN, name, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
@@ -61,14 +62,15 @@ impl<T: 'static> Shape<T> {
         self,
         read: impl Fn(&Self, Input<'_>) -> Option<Reading<U>> + Send + Sync + 'static,
     ) -> Shape<U> {
-        Shape::new(Wrapped { shape: self, read })
+        Shape::new(Wrapped { shape: self, read, declaration: None })
     }
 }
 
-/// See [`Shape::wrapped`].
-struct Wrapped<T, F> {
-    shape: Shape<T>,
-    read: F,
+/// A shape with another way of reading, or with a declaration in its outline.
+pub(super) struct Wrapped<T, F> {
+    pub(super) shape: Shape<T>,
+    pub(super) read: F,
+    pub(super) declaration: Option<Declaration>,
 }
 
 impl<T, U, F: Fn(&Shape<T>, Input<'_>) -> Option<Reading<U>> + Send + Sync> Form<U> for Wrapped<T, F> {
@@ -81,7 +83,8 @@ impl<T, U, F: Fn(&Shape<T>, Input<'_>) -> Option<Reading<U>> + Send + Sync> Form
     }
 
     fn outline(&self) -> Outline {
-        self.shape.0.outline()
+        let outline = self.shape.0.outline();
+        if let Some(declaration) = self.declaration { declaration.added_to(outline) } else { outline }
     }
 
     fn types(&self) -> Types {
