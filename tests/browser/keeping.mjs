@@ -5,9 +5,20 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BLANK } from '../../src/playground/web/acts.js';
-import { addressOf } from '../../src/playground/web/share.js';
-import { GOLDEN, partita, ROOT } from './browser.mjs';
-import { answerLate, editorText, eventually, idle, linkTo, reload, saved, withPlayground } from './late.mjs';
+import { addressOf, heldBy } from '../../src/playground/web/share.js';
+import { shareText } from '../../src/report/page/web/contrast.js';
+import { elapsed, GOLDEN, partita, ROOT } from './browser.mjs';
+import {
+    answerLate,
+    editorText,
+    eventually,
+    idle,
+    linkTo,
+    reload,
+    saved,
+    typeBurst,
+    withPlayground,
+} from './late.mjs';
 import { IS_FULL } from './suite.mjs';
 import { showPanel } from './workbench.mjs';
 
@@ -238,6 +249,111 @@ const rare = {
 export const keeping = {
     ...(IS_FULL ? rare : {}),
 
+    async 'each edit in File is a step of Undo, and a reload keeps the last keys'(context) {
+        await withPlayground(context, await linkTo(ONE_SERVER), async (page) => {
+            const text = await editorText(page);
+            const placeCursor = async () => {
+                await page.locator('.cm-content').focus();
+                await page.keyboard.press('Control+End');
+            };
+
+            // The file is broken, mended, and broken again.
+            await placeCursor();
+            for (const edit of [
+                () => typeBurst(page, '12'),
+                () => page.keyboard.press('Control+Backspace'),
+                () => typeBurst(page, '34'),
+            ]) {
+                await edit();
+                await elapsed(page, 350);
+            }
+            for (const end of ['', '12', '']) {
+                await page.locator('[data-dock="Undo"]').click();
+                await eventually(() => editorText(page), text + end, 'the editor');
+            }
+
+            // These keys wait behind a change that the engine has yet to answer.
+            await answerLate(page, 1, 2000);
+            await placeCursor();
+            await page.evaluate(() => void window.playground.change([]));
+            await reload(page, () => typeBurst(page, '567', true));
+            assert.equal(await editorText(page), `${text}567`);
+            assert.equal((await heldBy(await hashOf(page))).text, `${text}567`);
+
+            // Another address wins over the scenario that was on the screen.
+            const leave = () => {
+                history.replaceState(null, '', '#play=first/one-node');
+                location.reload();
+            };
+            await reload(page, () => page.evaluate(leave));
+            assert.equal((await runsOf(page))[0].digest, GOLDEN.get('first/one-node').digest);
+        });
+    },
+
+    async 'Review saves the run that it plays or the design, and lists no weakness of another seed'(context) {
+        const { folder } = context;
+        await withPlayground(context, await linkTo(ONE_SERVER), async (page) => {
+            await showPanel(page, 'Review');
+            await button(page, 'Find weaknesses').click();
+            await reviewed(page);
+            assert.match(await page.locator('.review-evidence h3').innerText(), /100% of all requests fail/);
+            assert.equal((await saved(page, folder)).verdict, 'refuted');
+            const design = await saved(page, folder, button(page, 'Save the design'));
+            assert.deepEqual([design.file, design.verdict], [ONE_SERVER, 'holds']);
+
+            await showPanel(page, 'Seeds');
+            assert.deepEqual((await saved(page, folder)).file, ONE_SERVER);
+            await button(page, 'Next seed').click();
+            await idle(page);
+            const listed = await page.locator('[data-panel="Review"]').evaluate((tab) => {
+                tab.click();
+                return document.querySelectorAll('.review-link, .review-matrix').length;
+            });
+            assert.equal(listed, 0);
+
+            // Of two runs, Save gives the one after the change.
+            await button(page, 'Repair the design').click(PATIENT);
+            const after = page.locator('.review-evidence figcaption').nth(1);
+            const verdict = await after.getAttribute('data-verdict', PATIENT);
+            const run = await saved(page, folder);
+            const repaired = await saved(page, folder, button(page, 'Save the design'));
+            assert.deepEqual([run.verdict, run.file.faults.length > 0], [verdict, true]);
+            assert.deepEqual(
+                [run, repaired].map(({ file }) => file.services.api.handler.replicas),
+                [2, 2],
+            );
+            assert.equal(repaired.file.faults, undefined);
+        });
+    },
+
+    'a task hides the numbers of its last setting at once, and its story uses the names of its picture': (context) =>
+        withPlayground(context, '#lesson=7.10', async (page) => {
+            await courseIsReady(page);
+            const choice = page.locator('.course .choices [aria-pressed="false"]').first();
+            const isShown = await choice.evaluate((choice) => {
+                choice.click();
+                return document.querySelector('.task-run').checkVisibility({ visibilityProperty: true });
+            });
+            assert.equal(isShown, false);
+            await page.locator('.task-run').waitFor(PATIENT);
+
+            await button(page, 'Explore').click();
+            await page.locator('#page main').waitFor(PATIENT);
+            const { story, services } = (await saved(page, context.folder)).file;
+            assert.ok(/the service `(\w+)`/.exec(story)[1] in services, story);
+        }),
+
+    async 'a lead figure reads as all or nothing only if it is'() {
+        assert.deepEqual([0, 0.0004, 0.004, 0.996, 0.9996, 1].map(shareText), [
+            '0%',
+            '0.1%',
+            '0.4%',
+            '99.6%',
+            '99.9%',
+            '100%',
+        ]);
+    },
+
     async 'a found failure is the same screen after a reload, and can be saved'(context) {
         const design = {
             version: 1,
@@ -275,6 +391,14 @@ export const keeping = {
                 'Unsynced: the failure',
                 'Unsynced: the unchanged design',
             ]);
+
+            // A link opens on the run that was chosen.
+            for (const choice of ['A beside B', 'B']) {
+                await button(page, choice).click();
+                await withPlayground(context, await hashOf(page), async (other) => {
+                    assert.equal(await other.locator('[data-run][aria-pressed="true"]').innerText(), choice);
+                });
+            }
         });
     },
 

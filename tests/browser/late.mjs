@@ -65,8 +65,8 @@ export async function eventually(read, expected, what = 'the screen') {
 
 export const idle = (page) => page.locator('.dock:not(.busy)').waitFor({ timeout: 120_000 });
 
-export async function reload(page) {
-    await page.reload();
+export async function reload(page, start = () => page.reload()) {
+    await Promise.all([page.waitForEvent('load'), start()]);
     await page.locator('#page main').waitFor();
     await idle(page);
 }
@@ -78,9 +78,21 @@ export async function editorText(page) {
     return (await page.locator('.cm-line').allTextContents()).join('\n');
 }
 
+/** Types keys into the focused editor within one task, so that even a busy machine makes no pause between them. */
+export const typeBurst = (page, keys, thenReloads = false) =>
+    page.evaluate(
+        async ([keys, thenReloads]) => {
+            for (const key of keys) {
+                document.execCommand('insertText', false, key);
+                await Promise.resolve();
+            }
+            if (thenReloads) location.reload();
+        },
+        [keys, thenReloads],
+    );
+
 /** Presses Save, and returns the file with the result of `partita run`. */
-export async function saved(page, folder) {
-    const save = page.locator('[data-dock^="The scenario as a file"]');
+export async function saved(page, folder, save = page.locator('[data-dock^="The scenario as a file"]')) {
     const [download] = await Promise.all([page.waitForEvent('download'), save.dispatchEvent('click')]);
     const path = join(folder, download.suggestedFilename());
     await download.saveAs(path);

@@ -17,6 +17,22 @@ const CROWDED_SCREENS = ['16.1&part=1', '16.3&part=12', '4.5', '4.7', '4.8', '5.
 /** The challenges that open at an instant within a fault. */
 const CHALLENGES = ['partition', 'orders', 'failover', 'recommendations'];
 
+/** Writes go through a queue, and reads pass it by, which makes five layers. */
+const QUEUED_ORDERS = Object.entries({
+    '/services/inbox': { queue: {} },
+    '/services/worker': {
+        handler: {
+            replicas: 2,
+            from: { queue: 'inbox' },
+            steps: [{ call: 'orders', guards: [{ retry: {} }, { timeout: '500ms' }] }],
+        },
+    },
+    '/services/shop/handler': {
+        replicas: 1,
+        steps: [{ by_request: { reads: [{ call: 'orders' }], writes: [{ call: 'inbox' }] } }],
+    },
+}).map(([at, value]) => ({ at, value }));
+
 const PATIENT = { timeout: 120_000 };
 
 /** A phone held sideways, a small phone, a usual one and a laptop, each without the bars of its browser. */
@@ -181,7 +197,97 @@ const challengeTests = sampled(CHALLENGES).map((name) => [
     },
 ]);
 
+/** Runs in the page. Returns the counts, and the words of replicas, that cross the border of their card. */
+function findSpills() {
+    const spills = (text) => {
+        const own = text.getBoundingClientRect();
+        const card = text.closest('.station').querySelector('.shell').getBoundingClientRect();
+        const isBeside = own.left < card.left - 1 || own.right > card.right + 1;
+        return own.width > 0 && (isBeside || own.bottom - own.height / 5 > card.bottom);
+    };
+    return [...document.querySelectorAll('.tally text, .replica .words')]
+        .filter((text) => text.checkVisibility({ visibilityProperty: true }) && spills(text))
+        .map((text) => `"${text.textContent}" spills out of its card`);
+}
+
+/** Opens a scenario on the desk, at an instant in seconds. */
+async function openDesk(page, linked, seconds) {
+    await page.evaluate((linked) => window.playground.open({ text: null, seed: null, ...linked }), linked);
+    await page.evaluate(() => window.playground.page.tell(true));
+    await page.evaluate((seconds) => window.playground.page.clock.seek(seconds * 1e9), seconds);
+}
+
+/** Runs in the page. Returns the names of the parts of a picture that the bar, the dock or the edge of the window hides. */
+function findHiddenParts() {
+    const isSeen = (shell) => {
+        const { left, right, top, bottom } = shell.getBoundingClientRect();
+        const corners = [
+            [left + 2, top + 2],
+            [right - 2, bottom - 2],
+        ];
+        return corners.every(([x, y]) => document.elementFromPoint(x, y)?.closest('.picture'));
+    };
+    return [...document.querySelectorAll('#page .picture .shell')]
+        .filter((shell) => !isSeen(shell))
+        .map((shell) => `${shell.parentElement.querySelector('.title').textContent} is hidden`);
+}
+
 export const layout = {
+    async 'the layout of the desk shows the whole system beside each panel, also on a phone'({ page, resize }) {
+        const faults = [];
+        await openDesk(page, { name: 'patterns/hanging-dependency' }, 9);
+        for (const size of WINDOWS.slice(0, 2)) {
+            await resize(size);
+            for (const panel of ['Break', 'File', 'Seeds', 'Change']) {
+                await page.evaluate(() => window.scrollTo({ top: 0, behavior: 'instant' }));
+                await drawn(page);
+                await page.$eval(`[data-panel="${panel}"]`, (tab) => tab.click());
+                await drawn(page);
+                await drawn(page);
+                const found = [
+                    ...(await page.evaluate(findHiddenParts)),
+                    ...(await page.evaluate(findSpills)),
+                    ...(await page.evaluate(findPictureFaults, { selector: '#page', least: LEAST_PICTURE })),
+                ];
+                faults.push(...found.map((says) => `${panel} at ${size.width}: ${says}`));
+            }
+        }
+        assert.deepEqual(faults, []);
+    },
+
+    async 'the layout of a tiny picture keeps a long count inside its card'({ page, resize }) {
+        await resize(WINDOWS[1]);
+        await visit(page, '15.5');
+        await drawn(page);
+        assert.ok(await page.$('.course .picture.is-tiny'));
+        assert.deepEqual(await page.evaluate(findSpills), []);
+    },
+
+    async 'the layout of a challenge with a queue keeps its words, its status and all parts in one window'(context) {
+        const { page, resize } = context;
+        await openDesk(page, { name: 'challenges/orders' }, 10);
+        await page.evaluate((changes) => window.playground.change(changes), QUEUED_ORDERS);
+        await page.evaluate(() => window.playground.page.clock.seek(10e9));
+        assert.deepEqual(await faultsInWindows(context, 'orders', '.build', '.paper'), []);
+
+        for (const size of WINDOWS.slice(0, 2)) {
+            await resize(size);
+            await drawn(page);
+            assert.deepEqual(await page.evaluate(findSpills), []);
+
+            const widths = (figure) => [figure.scrollWidth, figure.closest('.status-line').clientWidth];
+            const [needed, given] = await page.$eval('.status-line .contrast p', widths);
+            assert.ok(needed <= given, `the status needs ${needed} of ${given} px`);
+
+            const cards = await page.$$eval('.paper .shell', (all) =>
+                all.map((it) => it.getBoundingClientRect().toJSON()),
+            );
+            const span = Math.max(...cards.map(({ bottom }) => bottom)) - Math.min(...cards.map(({ top }) => top));
+            const room = await page.$eval('.build', ({ clientHeight }) => clientHeight);
+            assert.ok(span <= room, `the cards need ${span} of ${room} px`);
+        }
+    },
+
     async 'the layout of the most crowded screens can be read in each window'(context) {
         const faults = [];
         for (const screen of CROWDED_SCREENS) {

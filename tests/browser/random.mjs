@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { heldBy } from '../../src/playground/web/share.js';
+import { elapsed } from './browser.mjs';
 import {
     answerLate,
     editorText,
@@ -13,6 +14,7 @@ import {
     randomOf,
     reload,
     saved,
+    typeBurst,
     withPlayground,
 } from './late.mjs';
 import { IS_FULL } from './suite.mjs';
@@ -24,6 +26,9 @@ const STEPS = IS_FULL || OWN_SEED ? 60 : 24;
 
 /** The longest delay of an edit in the engine, in milliseconds. Several actions fit into it. */
 const LATENESS = 300;
+
+/** After a pause of this many milliseconds, typing is a new step of Undo. */
+const PAUSE = 350;
 
 const GOALS = { availability: { availability: { at_least: '99%' } }, stale_reads: 'stale_reads' };
 
@@ -64,7 +69,6 @@ function textOf(file) {
 class Model {
     states = [START];
     place = 0;
-    isTyping = false;
     /** Whether Stop was pressed since the state last changed. */
     isStopped = false;
 
@@ -72,28 +76,31 @@ class Model {
         return this.states[this.place];
     }
 
-    /** Keystrokes in a row are one step. */
-    change(fields, isTyped = false) {
+    /** Each change is one step, and so are keystrokes without a pause. */
+    change(fields) {
         const next = { ...this.state, ...fields };
-        if (!(isTyped && this.isTyping)) this.place += 1;
+        this.place += 1;
         this.states = [...this.states.slice(0, this.place), next];
-        this.isTyping = isTyped;
         this.isStopped = false;
     }
 
     move(by) {
         if (!this.states[this.place + by]) return;
         this.place += by;
-        this.isTyping = false;
         this.isStopped = false;
+    }
+
+    /** A reload keeps the state, but no steps. */
+    reload() {
+        Object.assign(this, new Model(), { states: [this.state] });
     }
 }
 
 /** Clicks without waiting for the element to rest, as a fast hand does. A drawing may replace it just then, so it is found and clicked at once. */
 const click = (page, selector) => page.evaluate((selector) => document.querySelector(selector)?.click(), selector);
 
-/** Types at the end of the value in a line of the editor, once that line shows the earlier actions. */
-async function typeInto(page, number, value, keys, random) {
+/** Puts the cursor at the end of the value in a line of the editor, once that line shows the earlier actions. */
+async function moveCursor(page, number, value) {
     const line = async () => (await editorText(page)).split('\n')[number].split(': ')[1];
     await eventually(line, `${JSON.stringify(value)},`, 'the editor');
 
@@ -101,22 +108,36 @@ async function typeInto(page, number, value, keys, random) {
     const back = typeof value === 'string' ? ['ArrowLeft', 'ArrowLeft'] : ['ArrowLeft'];
     for (const key of ['Control+Home', ...Array(number).fill('ArrowDown'), 'End', ...back])
         await page.keyboard.press(key);
-
-    // Some pauses are long enough for a run to start.
-    for (const key of keys) {
-        await page.keyboard.type(key);
-        await wait(random(3) === 0 ? 350 : 0);
-    }
 }
+
+async function typeAfterPause(page, keys) {
+    await elapsed(page, PAUSE);
+    await typeBurst(page, keys);
+}
+
+const someKeys = (random) => Array.from({ length: 1 + random(3) }, () => 'abcdefghij'[random(10)]).join('');
 
 const ACTIONS = {
     async type(page, model, random) {
         const { title } = model.state;
         if (title.length > 40) return;
 
-        const keys = Array.from({ length: 1 + random(3) }, () => 'abcdefghij'[random(10)]).join('');
-        await typeInto(page, 1, title, keys, random);
-        model.change({ title: title + keys }, true);
+        await moveCursor(page, 1, title);
+        for (let bursts = 1 + random(2); bursts > 0; bursts--) {
+            const keys = someKeys(random);
+            await typeAfterPause(page, keys);
+            model.change({ title: model.state.title + keys });
+        }
+    },
+
+    async 'type and reload at once'(page, model, random) {
+        const { title } = model.state;
+        const keys = someKeys(random);
+        await page.evaluate(() => window.playground.applied());
+        await moveCursor(page, 1, title);
+        await reload(page, () => typeBurst(page, keys, true));
+        model.change({ title: title + keys });
+        model.reload();
     },
 
     async 'edit the seed'(page, model, random) {
@@ -124,8 +145,9 @@ const ACTIONS = {
         if (seed > 1e9) return;
 
         const digit = random(10);
-        await typeInto(page, 2, seed, String(digit), random);
-        model.change({ seed: seed * 10 + digit, chosenSeed: null }, true);
+        await moveCursor(page, 2, seed);
+        await typeAfterPause(page, String(digit));
+        model.change({ seed: seed * 10 + digit, chosenSeed: null });
     },
 
     async 'next seed'(page, model) {
@@ -193,7 +215,7 @@ const ACTIONS = {
         await page.evaluate(() => window.playground.applied?.());
         await eventually(linked, fileOf({ ...state, seed: seedOf(state) }), 'the address');
         await reload(page);
-        Object.assign(model, new Model(), { states: [state] });
+        model.reload();
     },
 };
 

@@ -4,10 +4,11 @@
 import { readDocument } from '../../report/page/web/model.js';
 import { outcome } from '../../report/page/web/outcome.js';
 import { challengeOf } from './challenges/list.js';
-import { showNoRun, showRuns } from './display.js';
+import { keepChoice, showNoRun, showRuns } from './display.js';
 import { dockSummary } from './effect.js';
 import { Stopped } from './engine.js';
-import { addressOf, LESSON_PARAMETER } from './share.js';
+import { keepForReload } from './reload.js';
+import { addressOf, download, LESSON_PARAMETER } from './share.js';
 import { failureOf, hasSameRuns, isSameScenario, StateHistory, stateOf, withText } from './state.js';
 import { seedIn } from './syntax.js';
 
@@ -35,7 +36,7 @@ import { seedIn } from './syntax.js';
  * @typedef {{ text: string, seed: string, problems: Problem[], warnings: Problem[] }} Reading
  */
 
-/** A typed text runs when the user has paused for this many milliseconds. */
+/** When the user has paused for this many milliseconds, a typed text runs, and its step of Undo ends. */
 const TYPING_PAUSE = 300;
 
 /** Browsers limit how often the address may change, so it follows typing only once in this many milliseconds. */
@@ -47,7 +48,7 @@ const NOTHING = { name: '', text: '', seed: '' };
  * Dispatches `text` when panels should draw the state and its results, which is never while actions wait to be applied. `busy`
  * follows any change, `page` a new run, and `failure` a message for the user. It dispatches `opened` when it takes the screen
  * for a scenario, and `hidden` when it gives it up. `build`, `review`, `seeds` and `why` ask for those panels, `start-review`
- * asks for a review, `reviewed` follows one, and `undone` follows an undo.
+ * asks for a review, `reviewed` follows one, and `undone` follows an undo. `viewed` says that another run is looked at.
  */
 export class Desk extends EventTarget {
     /**
@@ -99,7 +100,20 @@ export class Desk extends EventTarget {
         this.isStopped = false;
         /** The fault that the next page begins to play. @type {Touched | null} */
         this.touched = null;
+
+        this.burst = Symbol();
+        this.burstTimer = 0;
+        /** The keystrokes that wait behind other actions. @type {Set<(state: State) => State>} */
+        this.waitingKeys = new Set();
         this.addressTimer = 0;
+        /** The part of the address that names the scenario, as the desk last wrote it. */
+        this.addressed = '';
+
+        place.addEventListener('run-shown', () => {
+            keepChoice(this);
+            this.tell('viewed');
+        });
+        window.addEventListener('pagehide', () => this.leave());
     }
 
     /** @param {string} name */
@@ -292,6 +306,8 @@ export class Desk extends EventTarget {
         this.searcher?.stop();
         this.page?.end();
         this.history = this.newHistory(held);
+        this.waitingKeys.clear();
+        this.addressed = '';
         this.came = NOTHING;
         this.reading = null;
         this.controls = [];
@@ -314,8 +330,8 @@ export class Desk extends EventTarget {
     // The user's actions. Those that return nothing else resolve when the state has run.
 
     /** Applies an action after the earlier ones, and returns whether it has changed the state. @param {import('./state.js').Action} action */
-    apply(action, isTyped = false) {
-        return this.perform(() => this.history.apply(action, isTyped));
+    apply(action) {
+        return this.perform(() => this.history.apply(action));
     }
 
     /** Queues an action. It ends the message of the last one, and an earlier Stop. @private @template T @param {() => Promise<T>} queue */
@@ -381,7 +397,12 @@ export class Desk extends EventTarget {
 
     /** Takes a keystroke in the editor. @param {(text: string) => string} edit */
     type(edit) {
-        void this.apply((state) => rewritten(state, edit(state.held.text)), true);
+        clearTimeout(this.burstTimer);
+        this.burstTimer = window.setTimeout(() => (this.burst = Symbol()), TYPING_PAUSE);
+
+        const key = (/** @type {State} */ state) => rewritten(state, edit(state.held.text));
+        this.waitingKeys.add(key);
+        void this.perform(() => this.history.apply(key, this.burst)).then(() => this.waitingKeys.delete(key));
     }
 
     /** @param {string | ((seed: string) => string)} wanted a function gets the seed that the earlier actions have left */
@@ -471,7 +492,7 @@ export class Desk extends EventTarget {
 
     /** Starts the run of the state that the actions have led to, and puts that state into the address. @private */
     follow() {
-        const { state, isTyped } = this.history;
+        const { state, burst } = this.history;
         if (state !== this.started) {
             this.started = state;
             this.searcher?.stop();
@@ -485,7 +506,7 @@ export class Desk extends EventTarget {
             });
             this.running = running;
 
-            if (!isTyped) void this.keepAddress();
+            if (!burst) void this.keepAddress();
             else this.addressTimer ||= window.setTimeout(() => void this.keepAddress(), ADDRESS_INTERVAL);
         }
         this.announce();
@@ -500,7 +521,7 @@ export class Desk extends EventTarget {
     async play(state, isLatest) {
         const { name, text } = state.held;
         try {
-            if (this.history.isTyped) {
+            if (this.history.burst) {
                 await new Promise((done) => setTimeout(done, TYPING_PAUSE));
                 if (!isLatest()) return;
             }
@@ -575,16 +596,31 @@ export class Desk extends EventTarget {
         return held.seed ? ((await this.reader.ask({ file: held })).text ?? held.text) : held.text;
     }
 
+    /** Downloads a scenario under the name of the design. @param {Held} held @param {string} suffix of the file's name */
+    async save(held, suffix) {
+        const { name } = held === this.foundFailure ? this.held : held;
+        const stem = name
+            .split('/')
+            .at(-1)
+            ?.replace(/\.json$/, '');
+        download(`${[stem, suffix].filter(Boolean).join('-')}.json`, await this.file(held), 'application/json');
+    }
+
+    /** Returns what a link to a state holds. @private @param {State} state @returns {import('./share.js').Linked} */
+    linked({ held, before, story }) {
+        const side = (/** @type {Held} */ held) => ({ ...held, text: this.sideOf(held).text ?? null });
+        return { ...side(held), before: before ? side(before) : undefined, story, lesson: this.lesson };
+    }
+
     /** Returns the address of the present state. */
     address() {
-        const { held, before, story } = this.state;
-        const linked = (/** @type {Held} */ held) => ({ ...held, text: this.sideOf(held).text ?? null });
-        return addressOf({
-            ...linked(held),
-            before: before ? linked(before) : undefined,
-            story,
-            lesson: this.lesson,
-        });
+        return addressOf(this.linked(this.state));
+    }
+
+    /** Keeps what is on the screen for a reload, unless the user has just entered another address. @private */
+    leave() {
+        if (!this.isShown || location.hash.split('&')[0] !== this.addressed) return;
+        keepForReload(this.linked([...this.waitingKeys].reduce((state, key) => key(state), this.state)));
     }
 
     /** Puts the state into the address, once the actions so far have been applied. */
@@ -604,6 +640,7 @@ export class Desk extends EventTarget {
             .split('&')
             .filter((part) => part && !isOwn(part));
         history.replaceState(null, '', [address, ...rest].join('&'));
+        [this.addressed] = address.split('&');
     }
 }
 

@@ -8,6 +8,27 @@ import { clockOf } from './faults.js';
 
 /** @typedef {import('./desk.js').Desk} Desk */
 
+/** The parameters of an address that say which run is looked at, and which moment of it. */
+const VIEW_PARAMETER = /^(run|at|step|chosen)=|^told$/;
+
+/** Returns the choice of "A", "B" or "A beside B" that the address has. */
+function addressedChoice() {
+    const [, index] = /[#&]run=([012])(?:&|$)/.exec(location.hash) ?? [];
+    return index ? Number(index) : null;
+}
+
+/** Puts the choice between two runs into the address, in place of a moment of the other run. @param {Desk} desk */
+export function keepChoice({ page }) {
+    if (!page || page.shown === addressedChoice()) return;
+
+    const others = location.hash
+        .slice(1)
+        .split('&')
+        .filter((part) => part && !VIEW_PARAMETER.test(part));
+    const hash = `#${[...others, ...(page.runs.length > 1 ? [`run=${page.shown}`] : [])].join('&')}`;
+    if (page.runs.length > 1 || addressedChoice() !== null) history.replaceState(null, '', hash);
+}
+
 /**
  * Puts the page of runs into its place; what was looked at stays in view.
  * @param {Desk} desk
@@ -25,6 +46,7 @@ export function showRuns(desk, runs, touched, isNewPair) {
         playhead: shown.get('playhead'),
     };
     const instant = clockOf(desk)?.time;
+    const linkedChoice = old ? null : addressedChoice();
 
     // While the head of the page is in view the page stays where it is; further down, the section that is being read stays.
     const isAtHead = (desk.place.querySelector('.hero, #both')?.getBoundingClientRect().bottom ?? 1) > 0;
@@ -48,7 +70,7 @@ export function showRuns(desk, runs, touched, isNewPair) {
     }
 
     // The user has asked to see the failure, or the comparison.
-    if (isNewPair && runs.length > 1) page.show(desk.foundFailure ? 0 : runs.length);
+    if (isNewPair && runs.length > 1) page.show(linkedChoice ?? (desk.foundFailure ? 0 : runs.length));
 
     // A change is seen from where it starts to matter.
     const clock = clockOf(desk);

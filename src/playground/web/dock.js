@@ -4,12 +4,16 @@
 import { element, withCode } from '../../report/page/web/bus.js';
 import { contrast } from '../../report/page/web/contrast.js';
 import { differingFigures } from './effect.js';
-import { download } from './share.js';
 
 /**
- * A panel with `isOffered` has its tab only while that is true.
- * @typedef {(desk: import('./desk.js').Desk) => HTMLElement & { know?: (catalogue: import('./picker.js').Catalogue) => void, isOffered?: () => boolean }} Panel
+ * A panel with `isOffered` has its tab only while that is true. `experiment` returns the scenario that the panel plays in
+ * place of the design, if any.
+ * @typedef {(desk: import('./desk.js').Desk) => HTMLElement & { know?: (catalogue: import('./picker.js').Catalogue) => void, isOffered?: () => boolean,
+ *   experiment?: () => import('./state.js').Held | null }} Panel
  */
+
+/** The windows in which the style sheet lets the bar scroll with the page. */
+const SHORT_WINDOW = '(height <= 30rem), (width <= 45rem)';
 
 export class Dock {
     /**
@@ -19,7 +23,7 @@ export class Dock {
     constructor(desk, panels) {
         this.desk = desk;
         this.panels = Object.entries(panels).map(([title, panel]) => ({ title, panel: panel(desk) }));
-        this.tabs = this.panels.map(({ title }, index) => element('button', { class: 'tool tab', 'data-panel': title, 'aria-expanded': 'false', onclick: () => this.open(this.opened === index ? -1 : index) }, title));
+        this.tabs = this.panels.map(({ title }, index) => element('button', { class: 'tool tab', 'data-panel': title, 'aria-expanded': 'false', onclick: () => this.toggle(index) }, title));
         this.opened = -1;
         this.drawer = element('div', { class: 'drawer' }, ...this.panels.map(({ panel }) => panel));
         this.status = element('span', { class: 'status-line', role: 'status' });
@@ -47,8 +51,7 @@ export class Dock {
             ),
         );
         desk.on(['busy', 'page'], () => this.draw());
-        // A click on "A", "B" or "A beside B" changes what Save saves.
-        desk.place.addEventListener('click', () => this.labelSave());
+        desk.on(['viewed'], () => this.labelSave());
         desk.on(['opened', 'hidden'], () => (this.element.hidden = !desk.isShown));
         desk.on(['build'], () => this.show('Build'));
         desk.on(['review'], () => this.show('Review'));
@@ -88,6 +91,16 @@ export class Dock {
         });
     }
 
+    /** Opens or closes a panel. In a short window, the bar then scrolls away to make room for the picture. @param {number} index */
+    toggle(index) {
+        this.open(this.opened === index ? -1 : index);
+
+        const picture = this.desk.place.querySelector('.picture')?.getBoundingClientRect();
+        const room = this.element.getBoundingClientRect().top;
+        if (picture && matchMedia(SHORT_WINDOW).matches && picture.top > 0 && picture.bottom > room)
+            window.scrollBy({ top: Math.min(picture.top, picture.bottom - room), behavior: 'instant' });
+    }
+
     /** @param {number} index or -1 */
     open(index) {
         this.opened = index;
@@ -95,6 +108,7 @@ export class Dock {
         this.tabs.forEach((tab, place) => tab.setAttribute('aria-expanded', String(place === index)));
         this.drawer.hidden = index < 0;
         this.panels[index]?.panel.dispatchEvent(new Event('shown'));
+        this.labelSave();
     }
 
     /** @param {string} wanted the title of a panel */
@@ -140,9 +154,18 @@ export class Dock {
         return [figures.length > 0 ? contrast(figures) : element('span', { title: `digest ${desk.digest}` }, `seed ${desk.seed}`)];
     }
 
+    /** Returns the scenario of the run that is looked at, the label of Save for it, and the end of its file's name. */
+    viewed() {
+        const { viewed: scenario, held, foundFailure, seed } = this.desk;
+        const experiment = this.panels[this.opened]?.panel.experiment?.();
+        if (experiment) return { scenario: experiment, label: 'Save this run', suffix: 'experiment' };
+        if (scenario === held) return { scenario, label: 'Save', suffix: seed };
+        if (scenario === foundFailure) return { scenario, label: 'Save the failure', suffix: 'failure' };
+        return { scenario, label: 'Save A', suffix: scenario.seed };
+    }
+
     labelSave() {
-        const { viewed, held, foundFailure } = this.desk;
-        const label = viewed === held ? 'Save' : viewed === foundFailure ? 'Save the failure' : 'Save A';
+        const { label } = this.viewed();
         if (this.saveButton.textContent !== label) this.saveButton.textContent = label;
     }
 
@@ -163,11 +186,7 @@ export class Dock {
         const { desk } = this;
         await desk.applied();
 
-        const { viewed, held, foundFailure } = desk;
-        const seed = viewed === held ? desk.seed : viewed.seed;
-        const name = (viewed === foundFailure ? held : viewed).name.split('/').at(-1)?.replace(/\.json$/, '');
-        const file = `${[name, viewed === foundFailure ? 'failure' : seed].filter(Boolean).join('-')}.json`;
-        const text = await desk.file(viewed);
-        download(file, text, 'application/json');
+        const { scenario, suffix } = this.viewed();
+        await desk.save(scenario, suffix);
     }
 }

@@ -13,6 +13,7 @@ import { Dock } from './dock.js';
 import { Engine } from './engine.js';
 import { menu } from './menu.js';
 import { Picker } from './picker.js';
+import { restoreAddress } from './reload.js';
 import { reviewPanel } from './review/panel.js';
 import { seeds } from './seeds.js';
 import { heldBy } from './share.js';
@@ -32,6 +33,7 @@ async function start() {
     const original = /** @type {HTMLElement} */ (document.documentElement.cloneNode(true));
     const builtIn = part('own-course') ? JSON.parse(part('own-course')) : WORKSHOP;
     useCourse(builtIn);
+    await restoreAddress();
 
     const engine = Engine.of(unpackEngine(part('engine'), part('brotli-decoder')), part('worker'));
     const place = element('div', { id: 'page' });

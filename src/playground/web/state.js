@@ -55,8 +55,8 @@ export class StateHistory {
         this.past = [];
         /** @type {State[]} */
         this.future = [];
-        /** Whether the state comes from typing. Further typing then belongs to the same step. */
-        this.isTyped = false;
+        /** The burst of typing that has led to the state, if one has. Its keystrokes are one step. @type {symbol | null} */
+        this.burst = null;
         this.waiting = 0;
         this.waitingUndos = 0;
         /** Resolves when the actions so far have been applied. @type {Promise<unknown>} */
@@ -84,17 +84,20 @@ export class StateHistory {
         return done;
     }
 
-    /** Applies an action as a step that can be undone. Returns whether it has changed the state. @param {Action} action */
-    apply(action, isTyped = false) {
+    /**
+     * Applies an action as a step that can be undone. Returns whether it has changed the state.
+     * @param {Action} action @param {symbol | null} [burst] identifies the keystrokes between two pauses
+     */
+    apply(action, burst = null) {
         return this.inTurn(async () => {
             const { state } = this;
             const next = await action(state);
             if (!next || (hasSameRuns(next, state) && next.repairs === state.repairs)) return false;
 
-            if (!(isTyped && this.isTyped)) this.past = [...this.past.slice(1 - MOST_STEPS), state];
+            if (!burst || burst !== this.burst) this.past = [...this.past.slice(1 - MOST_STEPS), state];
             this.future = [];
             this.state = next;
-            this.isTyped = isTyped;
+            this.burst = burst;
             return true;
         });
     }
@@ -129,7 +132,7 @@ export class StateHistory {
 
         to.push(this.state);
         this.state = next;
-        this.isTyped = false;
+        this.burst = null;
         return true;
     }
 }

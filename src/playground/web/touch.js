@@ -103,8 +103,7 @@ export function touch(desk) {
 
     desk.on(['page'], follow);
     desk.on(['text'], list);
-    // A click on "A", "B" or "A beside B" changes the clock.
-    desk.place.addEventListener('click', followClock);
+    desk.on(['viewed'], followClock);
     place.addEventListener('shown', followClock);
     follow();
     list();

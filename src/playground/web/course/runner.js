@@ -94,7 +94,10 @@ export class Runner {
     /** @private @param {Variant} variant @param {Record<string, string>} aliases */
     async renamed(variant, aliases) {
         const { text } = await this.ask({ read: sideOf(variant) });
-        return Object.entries(aliases).reduce((text, [name, alias]) => text.replaceAll(`"${name}`, `"${alias}`), /** @type {string} */ (text));
+
+        // A name begins a string, as in "advice-0", or stands as code in the story.
+        const starts = Object.entries(aliases).flatMap((names) => ['"', '`'].map((quote) => names.map((name) => quote + name)));
+        return starts.reduce((text, [name, alias]) => text.replaceAll(name, alias), /** @type {string} */ (text));
     }
 
     /** @private @param {object} request @param {(progress: any) => void} [onProgress] */

@@ -33,6 +33,8 @@ export class Evidence {
         this.engine = null;
         /** The finding that is shown. @type {Finding | null} */
         this.finding = null;
+        /** The scenario that plays. Of two, it is the one after the change. @type {import('../state.js').Held | null} */
+        this.played = null;
         this.stage = new Stage();
         this.remedies = new Remedies(
             desk.engine,
@@ -52,6 +54,13 @@ export class Evidence {
         this.remedies.clear();
         this.stage.clear();
         this.element.replaceChildren(...parts);
+        this.setPlayed(null);
+    }
+
+    /** @private @param {string | null} text */
+    setPlayed(text) {
+        this.played = text === null ? null : { ...this.sideOf(text), seed: '' };
+        this.desk.tell('viewed');
     }
 
     /** @param {import('./result.js').Review} review */
@@ -70,7 +79,7 @@ export class Evidence {
             paragraph(hunt ? `${outcome} The picture shows one run of this kind.` : outcome),
             this.stage.element,
         );
-        if (cell.scenario) void this.play({ run: { sides: [this.sideOf(cell.scenario)] } }, false);
+        if (cell.scenario) this.playScenario(cell.scenario, false);
     }
 
     /** @param {Finding} finding @param {boolean} offersSearch */
@@ -87,7 +96,7 @@ export class Evidence {
             level === 'weakness' ? search : '',
         );
         this.finding = finding;
-        void this.play({ run: { sides: [this.sideOf(scenario)] } }, true);
+        this.playScenario(scenario, true);
     }
 
     /** Plays the fault of a finding with the design that had it, and with the present one. @param {Finding} finding @param {string} design @param {string} change */
@@ -108,6 +117,12 @@ export class Evidence {
         return { name: this.desk.held.name, text };
     }
 
+    /** The heading has the verdict before the picture plays, so Save has the scenario at once. @private @param {string} text @param {boolean} showsFinding */
+    playScenario(text, showsFinding) {
+        this.setPlayed(text);
+        void this.play({ run: { sides: [this.sideOf(text)] } }, showsFinding);
+    }
+
     /** @private @param {object} request @param {boolean} showsFinding */
     async play(request, showsFinding) {
         this.engine ??= this.desk.engine.twin();
@@ -118,6 +133,7 @@ export class Evidence {
 
             const runs = readDocument(reply.page);
             this.stage.play(runs, { captions: runs.length > 1 ? runs.map(sideCaption) : [], showsFinding });
+            this.setPlayed(reply.sides.at(-1).text);
         } catch (error) {
             if (!(error instanceof Stopped))
                 this.stage.element.replaceChildren(`This experiment cannot be shown. ${error}`);

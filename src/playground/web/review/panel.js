@@ -59,6 +59,7 @@ class ReviewPanel {
             { class: 'review-repair', hidden: true, onclick: () => void this.repair() },
             'Repair the design',
         );
+        const save = element('button', { class: 'tool', onclick: () => void this.saveDesign() }, 'Save the design');
         this.bar = element('progress', { hidden: true, 'aria-label': 'Progress of this step' });
         this.changes = element('div', {});
         this.evidence = new Evidence(desk, (changes, words) => void this.apply(changes, words));
@@ -67,7 +68,7 @@ class ReviewPanel {
             { class: 'review-summary' },
             element('h2', {}, 'Review'),
             this.goals,
-            element('div', { class: 'review-buttons' }, this.button, this.repairButton, this.bar),
+            element('div', { class: 'review-buttons' }, this.button, this.repairButton, save, this.bar),
             this.status,
             this.changes,
             this.results,
@@ -78,6 +79,7 @@ class ReviewPanel {
         desk.on(['text'], () => this.follow());
         desk.on(['opened', 'hidden'], () => this.reset());
         desk.on(['undone'], () => this.isWanted && !this.isCurrent && this.forget(UNDONE));
+        desk.on(['viewed'], () => (save.hidden = this.evidence.played === null));
         desk.on(['start-review'], () => void this.search());
     }
 
@@ -87,6 +89,12 @@ class ReviewPanel {
 
     get isCurrent() {
         return isSameScenario(this.design, this.desk.design);
+    }
+
+    async saveDesign() {
+        const { desk } = this;
+        await desk.applied();
+        await desk.save(desk.held, desk.seed);
     }
 
     /** Ends all searches, and forgets their results. */
@@ -137,7 +145,8 @@ class ReviewPanel {
         this.bar.hidden = !this.isSearching;
         this.status.textContent = says;
 
-        // The old matrix stays in sight during a search, so that its change can be seen.
+        // The matrix of the present design stays in sight while it is repaired or reviewed again.
+        if (!this.desk.review) this.results.replaceChildren();
         this.results.inert = this.isSearching;
         this.changes.inert = this.isSearching;
     }
@@ -356,6 +365,7 @@ export function reviewPanel(desk) {
         know(catalogue) {
             panel.schema = new Schema(catalogue.schema);
         },
+        experiment: () => (panel.isCurrent ? panel.evidence.played : null),
         // The remedies of a review would give the other challenges away.
         isOffered() {
             const challenge = challengeOf(desk.held.name);

@@ -179,6 +179,7 @@ export class Page {
         document.querySelectorAll('[data-run]').forEach((button) =>
             button.setAttribute('aria-pressed', String(button.getAttribute('data-run') === String(index))),
         );
+        this.main.dispatchEvent(new Event('run-shown', { bubbles: true }));
     }
 
     /** @param {number} index */

@@ -1,5 +1,5 @@
 // @ts-check
-// Keeps the texts of a picture apart. Their sizes depend on the font and on the scale, so they are measured on the screen.
+// Keeps the texts of a picture apart, and inside their cards. Their sizes depend on the font and the scale, so they are measured.
 
 /** The texts of a drawing, the most important first. Of two that would cover each other, the later one is hidden. */
 const TEXT_RANKS = [
@@ -37,6 +37,24 @@ function extentOf(shape) {
 /** @param {Extent} one @param {Extent} other */
 const extentsMeet = (one, other) =>
     one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
+
+/** The part of a client's card that is not for the line of a count: its mark and the margins. */
+const COUNT_MARGINS = 30;
+
+/** Condenses each line of a count that is wider than its card. Only a tiny picture enlarges them that much. @param {Element} picture */
+export function condenseCounts(picture) {
+    for (const line of picture.querySelectorAll('.tally text[textLength]')) line.removeAttribute('textLength');
+    if (!picture.classList.contains('is-tiny')) return;
+
+    const lines = /** @type {SVGTextElement[]} */ ([...picture.querySelectorAll('.tally text')]);
+    const lengths = lines.map((line) => line.getComputedTextLength());
+    lines.forEach((line, place) => {
+        const room = Number(line.closest('.station')?.querySelector('.shell')?.getAttribute('width')) - COUNT_MARGINS;
+        if (lengths[place] <= room) return;
+        line.setAttribute('textLength', String(room));
+        line.setAttribute('lengthAdjust', 'spacingAndGlyphs');
+    });
+}
 
 /** Hides each text of a picture that a more important one would cover. @param {Element} picture */
 export function hideCoveredTexts(picture) {

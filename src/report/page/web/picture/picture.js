@@ -13,7 +13,7 @@ import { Drawing } from './drawing.js';
 import { hasFailedCalls } from './errors.js';
 import { facingPlan } from './facing.js';
 import { findingCaption, longestCaption, shownCheck } from './finding.js';
-import { hideCoveredTexts } from './legibility.js';
+import { condenseCounts, hideCoveredTexts } from './legibility.js';
 import { put, putText } from './marks.js';
 import { messageArrows } from './messages.js';
 import { partAt, structureOfRun } from './parts.js';
@@ -378,6 +378,7 @@ export class Picture {
         const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;
         if (this.faults.textContent !== shown.join('')) this.faults.replaceChildren(...shown.map((words) => element('span', {}, words)));
         putText(this.caption, clock?.followed?.run === run ? journeyCaption(run, clock.followed.journey, time) : '');
+        condenseCounts(this.element);
         hideCoveredTexts(this.element);
     }
 

@@ -28,6 +28,9 @@ const BORDER = 18;
 const ROW_GAP = 48;
 const TURN = 26;
 
+/** The distance between two arrows that turn into the second row together. */
+const LANES_APART = 8;
+
 /**
  * @param {import('./parts.js').Structure} structure
  * @param {object} options
@@ -68,6 +71,16 @@ export function planned({ parts, calls }, { sizeOf, roomBelow, ornament, gap, is
     /** Arrows leave and arrive in the order of their other ends, so that they do not cross at a box. @typedef {import('./layers.js').Arrow} Arrow */
     const sorted = (/** @type {Arrow[]} */ all, /** @type {number} */ beside) => all.toSorted((a, b) => (a.way.at(beside)?.y ?? 0) - (b.way.at(beside)?.y ?? 0));
     const port = (/** @type {Arrow[]} */ all, /** @type {Arrow} */ arrow, /** @type {number} */ apart) => (all.indexOf(arrow) - (all.length - 1) / 2) * apart;
+
+    // The arrow that is nearest to the second row turns first, so that two do not cross.
+    const acrossAtTurn = (/** @type {Arrow} */ { way }) => way[fold - 1 - way[0].layer].y;
+    const turners = crossing(arrows, fold).sort((a, b) => acrossAtTurn(b) - acrossAtTurn(a));
+    /** Joins the corners of an arrow in the first row to those in the second. @param {number[][]} first @param {number[][]} second @param {number} lane */
+    const turned = (first, second, lane) => {
+        const [far, middle, near] = [turning, gutter - top, BORDER].map((at) => at + lane * LANES_APART);
+        return [...curved(first), [far, first[first.length - 1][1]], [far, middle], [near, middle], ...curved([[near, second[0][1]], ...second])];
+    };
+
     /** @param {Arrow} arrow @param {Arrow[]} beside @returns {Route} */
     const route = (arrow, beside) => {
         const call = /** @type {import('./parts.js').Call} */ (calls.find(({ at }) => at === arrow.id));
@@ -75,12 +88,17 @@ export function planned({ parts, calls }, { sizeOf, roomBelow, ornament, gap, is
         const arriving = port(sorted(arrows.filter(({ to }) => to === arrow.to), -2), arrow, BARE_APART);
         const start = [starts[first.layer] + (depth.get(arrow.from) ?? 0), first.y + port(beside, arrow, apart(arrow.from)) - top];
         const straight = [Math.max(start[0] + lead(arrow.from), starts[first.layer] + depths[first.layer]), start[1]];
-        const passed = arrow.way.slice(1, -1).flatMap(({ layer, y }) => [[starts[layer], y - top], [starts[layer] + depths[layer], y - top]]);
+        const passed = (/** @type {Arrow['way']} */ items) => items.flatMap(({ layer, y }) => [[starts[layer], y - top], [starts[layer] + depths[layer], y - top]]);
+        const between = arrow.way.slice(1, -1);
         const points = (arrival = last.y - top) => {
             const end = [starts[last.layer], arrival + arriving];
             const back = [[straight[0] + 14, start[1]], [straight[0] + 14, 6], [end[0] - 14, 6], [end[0] - 14, end[1]]];
-            const around = [[turning, start[1]], [turning, gutter - top], [BORDER, gutter - top], [BORDER, end[1]]];
-            const line = arrow.isBack ? [start, ...back] : fold > 0 && last.layer === fold ? [start, straight, ...around] : curved([start, straight, ...passed, [end[0] - 10, end[1]]]);
+            const onward = (/** @type {Arrow['way']} */ items) => [...passed(items), [end[0] - 10, end[1]]];
+            const line = arrow.isBack
+                ? [start, ...back]
+                : turners.includes(arrow)
+                  ? turned([start, straight, ...passed(between.filter(({ layer }) => layer < fold))], onward(between.filter(({ layer }) => layer >= fold)), turners.indexOf(arrow))
+                  : curved([start, straight, ...onward(between)]);
             return [...line, end].map(([along, across]) => spot(along, across));
         };
         return { call, lead: lead(arrow.from), points };
@@ -96,11 +114,19 @@ export function planned({ parts, calls }, { sizeOf, roomBelow, ornament, gap, is
     return { boxes, width: whole.x, height: whole.y, isDown, gap, fold, folds: foldsOf(layers, arrows), gaps: Math.max(1, fold - 1, layers.length - fold - 1) };
 }
 
-/** Returns the layers that a single arrow links with all before them, and that leave two layers for the first row. @param {import('./layers.js').Item[][]} layers @param {import('./layers.js').Arrow[]} arrows */
+/** Returns the arrows that lead from before a layer to it or beyond it. @param {import('./layers.js').Arrow[]} arrows @param {number} layer */
+const crossing = (arrows, layer) => arrows.filter(({ way }) => way[0].layer < layer && layer <= way[way.length - 1].layer);
+
+/**
+ * Returns the layers that a single arrow links with the one before, and that leave two layers for the first row. One longer arrow may pass.
+ * @param {import('./layers.js').Item[][]} layers @param {import('./layers.js').Arrow[]} arrows
+ */
 function foldsOf(layers, arrows) {
     if (arrows.some(({ isBack }) => isBack)) return [];
-    const crossing = (/** @type {number} */ layer) => arrows.filter(({ way }) => way[0].layer < layer && layer <= way[way.length - 1].layer);
-    return [...layers.keys()].slice(2).filter((layer) => crossing(layer).length === 1 && crossing(layer)[0].way.length === 2);
+    return [...layers.keys()].slice(2).filter((layer) => {
+        const all = crossing(arrows, layer);
+        return all.length <= 2 && all.filter(({ way }) => way.length === 2).length === 1;
+    });
 }
 
 /** Moves the layers from `fold` on into a second row, and returns the line between the rows. @param {import('./layers.js').Item[][]} layers @param {number} fold */

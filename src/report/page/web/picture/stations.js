@@ -205,7 +205,9 @@ class ReplicaShape {
         const [first = '', second = ''] = this.isBanded ? lines : [held.words && !words ? held.words : lines.join(' · ')];
         putText(this.words, first);
         putText(this.secondWords, second);
-        put(this.words, 'x', Math.min(0, this.reach - textWidth(first, 12) / 2).toFixed(0));
+
+        // The style sheet enlarges the words of a small picture, so their width is given in em.
+        if (this.reach < Infinity) put(this.words, 'style', `--shift: min(0px, ${this.reach}px - ${(textWidth(first, 1) / 2).toFixed(2)}em)`);
     }
 }
 
