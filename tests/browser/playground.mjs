@@ -227,6 +227,7 @@ const tests = {
         await page.evaluate((draft) => window.playground.write(draft), draft);
         await page.waitForFunction(async () => location.hash.startsWith(await window.playground.address()));
         await page.reload();
+        await page.locator('#page main').waitFor();
         const kept = await settled(page);
         assert.deepEqual([kept.text, kept.problems.length], [draft, 2]);
         await page.locator('.sheet .problems').getByText('unknown field').waitFor();
