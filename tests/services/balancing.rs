@@ -200,3 +200,27 @@ fn peak_ewma_agrees_with_an_independent_model() {
         assert!((excess / expected - 1.0).abs() < 0.1, "{slow} ms, decay {decay} ms: {excess} instead of {expected}");
     }
 }
+
+#[test]
+fn liveness_needs_a_client_that_can_leave_a_dead_replica() {
+    let services = json!({ "api": { "handler": { "replicas": 2, "steps": [{ "wait": "2ms" }] } } });
+    let retrying = json!([{ "retry": { "attempts": 2 } }, { "timeout": "200ms" }]);
+    let by_key = json!({ "by": "by_key" });
+    let cases = [
+        (json!({ "prefer": "api-0" }), true, false),
+        (json!({ "prefer": "api-0", "guards": [] }), true, false),
+        (json!({ "balance": by_key, "guards": [] }), true, false),
+        (json!({ "prefer": "api-0" }), false, true),
+        (json!({ "prefer": "api-1" }), true, true),
+        (json!({ "balance": by_key, "guards": retrying }), true, true),
+    ];
+
+    for (mut client, is_permanent, is_live) in cases {
+        client["keys"] = json!({ "uniform": { "count": 10 } });
+        let parts = json!({
+            "duration": "5s", "clients": client, "hypothesis": { "after": { "hold": [{ "liveness": { "within": "10s" } }] } },
+            "faults": [{ "crash": { "where": ["api-0"], "at": "2s", "permanent": is_permanent, "silent": true } }],
+        });
+        assert_eq!(!super::run(&services, &parts).checks[0].finding.is_refuted(), is_live, "{parts}");
+    }
+}

@@ -66,6 +66,28 @@ fn a_later_overwrite_does_not_excuse_a_dead_letter() {
 }
 
 #[test]
+fn a_later_overwrite_does_not_excuse_a_write_that_the_steps_skip() {
+    let steps = |share: &str| json!([{ "chance": { "share": share, "then": [call("db")] } }]);
+    let direct = |share| json!({ "api": { "handler": { "steps": steps(share) } }, "db": { "single": {} } });
+    let parts = json!({
+        "duration": "5s", "warm_up": "0s", "hypothesis": { "always": [{ "of": "api", "lost_writes": {} }] },
+        "clients": { "arrivals": { "constant": "20/s" }, "operations": { "write": 1 }, "keys": "single" },
+    });
+
+    for services in [direct("50%"), queue(steps("50%"))] {
+        let run = run(&services, &parts);
+        let Some(Quantity::Count(stored)) = figure(&run, "requests", &of_service("db")) else { panic!("no figure") };
+        let skipped = run.history().operations.len() as u64 - stored;
+        assert!(skipped > 20);
+        assert_eq!((run.verdict, lost_figure(&run)), (LOST, Some(Quantity::Count(skipped))));
+    }
+
+    // Both branches store the write, but in different stores.
+    let either = json!([{ "chance": { "share": "50%", "then": [call("db")], "else": [call("other")] } }]);
+    assert_eq!(run(&queue(either), &parts).verdict, Verdict::Holds);
+}
+
+#[test]
 fn the_figure_and_the_limit_count_dead_letters_too() {
     let (services, mut parts) = (queue(json!([call("db")])), six_writes("api", "db-0"));
     parts["hypothesis"] = json!({ "always": [{ "lost_writes": { "at_most": 4 } }] });

@@ -276,3 +276,21 @@ fn doubled_does_not_hold_while_jobs_are_open_at_the_limit() {
     file["settle"] = json!("3h");
     assert!(run_file(&file, 1).verdict.class().is_some());
 }
+
+/// The mailer is down for 3 of 20 seconds. The jobs never finish, and call it with success for as long as anyone watches.
+#[test]
+fn work_that_never_ends_does_not_dilute_the_failures_of_a_service() {
+    let mail = json!({ "call": "mailer", "optional": true, "guards": [{ "timeout": "100ms" }] });
+    let services = json!({
+        "api": { "queue": { "visibility_timeout": "1s" } }, "mailer": { "handler": { "steps": [{ "wait": "1ms" }] } },
+        "workers": { "handler": { "from": { "queue": "api", "at_once": 50 }, "steps": [mail, "fail"] } },
+    });
+    for (limit, is_refuted) in [("95%", true), ("70%", false)] {
+        let parts = json!({
+            "duration": "20s", "clients": { "arrivals": { "constant": "10/s" }, "operations": { "append": 1 } },
+            "faults": [{ "crash": { "where": { "all": { "of": "mailer" } }, "at": "10s", "for": "3s" } }],
+            "hypothesis": { "always": [{ "of": "mailer", "availability": { "at_least": limit } }] },
+        });
+        assert_eq!(super::run(&services, &parts).checks[0].finding.is_refuted(), is_refuted, "{limit}");
+    }
+}

@@ -19,7 +19,7 @@ use crate::judge::stuck_calls::account_for_stuck_calls;
 use crate::judge::test_commands::{account_for_own_failures, judge_test};
 use crate::judge::unfinished_work::account_for_unfinished_work;
 use crate::judge::{accounts, completeness, exits, observations};
-use crate::model::descriptor::JudgedBy;
+use crate::model::descriptor::{JudgedBy, WorkEffect};
 use crate::model::hypothesis::Clause;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::{ServiceEvidence, history_evidence};
@@ -54,9 +54,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
             JudgedBy::AgainstStore(it, store) => {
                 judged.push(judge_against_store(run, services, (phase, it), subject, store.as_deref()));
             }
-            JudgedBy::Callers(it) => {
-                judged.push(in_each_window(run, clause, |windows| judge_callers(run, it, clause, windows)))
-            }
+            JudgedBy::Callers(it) => judged.push(judge_callers_undiluted(run, it, clause)),
             JudgedBy::Stores(comparison) => {
                 judged.push(Comparison::new(run, clause, comparison).judge(clause));
             }
@@ -142,12 +140,31 @@ fn judge_followers(
     judged
 }
 
+/// Work that never ends may call a service for as long as the epilogue lasts, and so dilute its failures. Then the expectation also has
+/// to hold until the end of the load.
+fn judge_callers_undiluted(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clause) -> Judged {
+    let judge = |stops_with_load: bool| {
+        in_each_window(run, clause, |windows| {
+            let load = LoadWindow::new(run, windows, clause.phase);
+            judge_callers(if stops_with_load { load.until_end_of_load() } else { load }, expectation, clause, windows)
+        })
+    };
+
+    let whole = judge(false);
+    let may_be_diluted = clause.what.work_effect == WorkEffect::Calls && !run.ending.unfinished_work().is_empty();
+    if whole.finding.is_refuted() || !may_be_diluted {
+        return whole;
+    }
+    let under_load = judge(true);
+    if under_load.finding.is_refuted() { under_load } else { whole }
+}
+
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
-fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clause, windows: &Windows) -> Judged {
+fn judge_callers(load: LoadWindow<'_>, expectation: &Expectation, clause: &Clause, windows: &Windows) -> Judged {
+    let run = load.run;
     let FinishedRun { scenario, recording, recovery, .. } = run;
     let simulation = run.worked_simulation();
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
-    let load = LoadWindow::new(run, windows, phase);
 
     // The calls to a service count however long after the load they are made.
     let later = callers.named.and_then(|named| Some(load.after_load(*load.nodes(Some(named)).first()?)));

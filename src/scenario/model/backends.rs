@@ -9,6 +9,7 @@ use partita_kernel::Gather;
 use partita_store::SideCalls;
 
 use crate::model::consumers::Consumers;
+use crate::model::required_stores::RequiredStores;
 use crate::model::routes::keeps_messages;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 
@@ -115,9 +116,23 @@ impl Scenario {
         self.has_calls_between_services()
             && (self.called().into_iter().chain(self.services_judged_by_history()).any(is_entangled)
                 || self.clients.iter().any(queues_writes)
+                || self.may_skip_writes()
                 || self.called().into_iter().any(queues_unseen_jobs)
                 || self.services.iter().any(|service| self.may_lose_buffer(service))
                 || self.hypothesis.clauses().iter().filter_map(|it| it.expectation()).any(looks_behind))
+    }
+
+    /// Whether the steps may acknowledge a client's write to a register without sending it to any store. Once the register is
+    /// overwritten, only the calls show that.
+    pub(crate) fn may_skip_writes(&self) -> bool {
+        let mut required = RequiredStores::new(self);
+        let mut with_stores = self.clients.iter().filter(|client| !self.routes.stores(client.service).is_empty());
+        with_stores.any(|client| {
+            client.examples().iter().any(|asked| {
+                matches!(asked.request, Request::Write { .. })
+                    && required.writes_of(&[client.service], asked).unchanged.is_empty()
+            })
+        })
     }
 
     /// Returns, for each client in a run's history, the names of the service that it calls and of the store that holds its

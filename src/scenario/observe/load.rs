@@ -89,6 +89,11 @@ impl<'a> LoadWindow<'a> {
         Self { run, intervals, end_of_phase }
     }
 
+    /// Returns the same measures without the work that follows the load.
+    pub(crate) fn until_end_of_load(self) -> Self {
+        Self { end_of_phase: Time::ZERO + self.run.scenario.duration, ..self }
+    }
+
     /// Returns the measures of the whole run, with its warm-up.
     const fn whole_run(&self) -> Self {
         Self { run: self.run, intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], end_of_phase: Time::MAX }

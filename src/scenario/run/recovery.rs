@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_call::Policy;
+use partita_call::{BalanceBy, Guard, Policy};
 use partita_check::{Expectation, Recovery, probes};
 use partita_fault::FaultReport;
 use partita_host::{CrashKeeps, CrashSettings, FaultId, NodeId, NodeSet, Simulation};
@@ -10,6 +10,7 @@ use partita_kernel::{Draw, Gather, Purpose, Span, Streams, Time, stable_hash_str
 use partita_load::{ClientSettings, History, Load, Operation, Recording, ScriptedOperation, Workload};
 use partita_store::{RoutedRequest, SideCalls};
 
+use crate::model::faults::Heal;
 use crate::model::scenario::{ClientSpec, Scenario};
 use crate::run::clients::{client_settings, later_load};
 use crate::run::congestion::CongestionControl;
@@ -86,10 +87,30 @@ const STARTS_WITHIN: u64 = 10;
 /// faults.
 const AFTER: Span = Span::from_nanos(1);
 
+/// The number of probes for an object if one operation with retries does not suffice.
+const TRIES: usize = 12;
+
 /// Returns how many probes a client sends for each object. A read that causes a write may be compensated, and the store then
 /// refuses its key permanently, so only a new operation can succeed.
 fn tries(scenario: &Scenario) -> usize {
-    if scenario.side_calls() == SideCalls::Writes { 12 } else { 1 }
+    if scenario.side_calls() == SideCalls::Writes { TRIES } else { 1 }
+}
+
+/// Whether a client is tied to a replica that is still out of reach. Retries would take its probes to other replicas, which its own
+/// requests never ask. Under [`Heal::Core`] Partita has stopped the replicas itself, to test the service and not its clients.
+fn is_stranded(scenario: &Scenario, client: &ClientSpec, reachable: &NodeSet) -> bool {
+    let repeats = |guard: &Guard| {
+        matches!(guard, Guard::Retry(_) | Guard::Hedge(_) | Guard::Repeater(_) | Guard::NamedRepeater(..))
+    };
+    let (can_leave, chooses_by_key) = match &client.written.guarded {
+        Some((guards, balance)) => {
+            (guards.iter().any(repeats) || balance.outlier_detection.is_some(), balance.by == BalanceBy::ByKey)
+        }
+        None => (client.written.policy.attempts > 1, false),
+    };
+
+    let mut ties = client.targets.iter().filter(|&&replica| client.prefer.map_or(chooses_by_key, |it| it == replica));
+    !can_leave && scenario.heal != Heal::Core && ties.any(|&replica| !reachable.contains(replica))
 }
 
 /// Returns how long a client waits for the answer to one attempt.
@@ -120,13 +141,19 @@ impl Probing {
         let healed = simulation.now();
         let deadline = healed + within;
         let recording = load.clone().finish(healed);
-        let tries = tries(scenario);
-        let starts_within = if tries == 1 { Span::from_nanos(within.as_nanos() / STARTS_WITHIN) } else { within };
 
         let mut clients = Vec::new();
+        let mut balancers = Vec::new();
         let mut endpoints = Vec::new();
         let mut planned = BTreeMap::new();
         for (index, client) in (0..).zip(&scenario.clients) {
+            let mut tries = tries(scenario);
+            if is_stranded(scenario, client, &reach.reachable_at(client.node, healed)) {
+                tries = TRIES;
+                balancers.extend(client.written.guarded.as_ref().map(|(_, balance)| (client.node, balance)));
+            }
+            let starts_within = if tries == 1 { Span::from_nanos(within.as_nanos() / STARTS_WITHIN) } else { within };
+
             let reads = reads_of(scenario, &recording, index);
             let apart = Span::from_nanos(starts_within.as_nanos() / (reads.len() * tries).max(1) as u64);
 
@@ -163,7 +190,10 @@ impl Probing {
         }
 
         let congestion = CongestionControl::new(&recording.history.operations, tolerated_wait(scenario), simulation);
-        let load = later_load(scenario, 1, clients, endpoints, seed, simulation)?;
+        let mut load = later_load(scenario, 1, clients, endpoints, seed, simulation)?;
+        for (client, balance) in balancers {
+            load.guard(client, [].into(), balance.clone());
+        }
         Some(Self { load, healed, within, queue: ProbeQueue::new(planned, congestion), deadline })
     }
 

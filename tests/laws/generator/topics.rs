@@ -13,7 +13,9 @@ impl Generator {
         }
         let mut topic = json!({ "replicas": self.pick(&[1, 1, 3]), "partitions": self.between(1, 4) });
         self.maybe(&mut topic, 25, "keep_for", |it| it.time(300, 3_000));
-        self.maybe(&mut topic, 30, "deduplicate_for", |_| "0s");
+        if !self.percent(30) {
+            topic["deduplicate_for"] = json!("2m");
+        }
         let known = self.services.len();
         let name = self.add("topic", topic);
         for group in 0..self.between(1, 2) {

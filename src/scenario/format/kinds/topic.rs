@@ -20,9 +20,9 @@ pub(super) fn topic(fields: &mut Fields<'_>) -> Option<TopicSpec> {
     );
     let deduplicate_for = fields.optional(
         "deduplicate_for",
-        "How long a message is recognised by its idempotency key if it is sent twice; `0s` for not at all.",
+        "How long a message is recognised by its idempotency key if it is sent twice; by default not at all.",
         duration().role(Role::Timer),
-        "2m",
+        "0s",
     );
     let without = without(
         fields,

@@ -105,6 +105,7 @@ impl Walk {
     fn service(&mut self, service: &mut Object) {
         self.object(service.get_mut("handler"), &Self::handler);
         self.object(service.get_mut("cache"), &Self::cache);
+        self.object(service.get_mut("topic"), &|_, topic| set_default(topic, "deduplicate_for", json!("2m")));
         self.object(service.get_mut("process"), &|_, process| set_default(process, "wrong_clocks", json!(false)));
     }
 

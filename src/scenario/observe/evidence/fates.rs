@@ -16,6 +16,8 @@ struct WriteFacts {
     /// The fate that the log of the store or the calls of the consumers imply, whatever the replicas hold.
     recorded: Option<Fate>,
     doubt: Option<Doubt>,
+    /// Whether the steps have finished with the write without storing it.
+    is_skipped: bool,
     settled: Presence,
     continued: Presence,
     last: Presence,
@@ -101,11 +103,13 @@ impl ServiceEvidence<'_> {
             Moment::JUDGED.map(|moment| self.writes_in(store, self.survey(store, moment)));
         assert!(settled.len() == last.len() && continued.len() == last.len(), "all surveys list the same writes");
 
+        let may_skip = self.shows_skipped_writes();
         for (place, &(write, last)) in last.iter().enumerate() {
             let facts = WriteFacts {
                 write,
                 recorded: recorded.get(&write).copied(),
                 doubt: doubts.get(&write).copied(),
+                is_skipped: may_skip && self.is_skipped(write),
                 settled: settled[place].1,
                 continued: continued[place].1,
                 last,
@@ -199,6 +203,10 @@ impl ServiceEvidence<'_> {
             Presence::Unread => Fate::Unknown(Uncertainty::Unread),
             Presence::Undecidable if request.key().is_none() => Fate::Doubtful(Doubt::Transaction),
             Presence::Undecidable => Fate::Doubtful(Doubt::NoEvidence),
+            // A later write does not undo the loss.
+            Presence::Present if facts.is_skipped && facts.recorded.is_none() && queue.is_none() => {
+                self.unless_excused(facts.write, survey, Loss::NeverSent)
+            }
             Presence::Present if facts.continued == Presence::Present => {
                 facts.doubt.map_or(Fate::Kept, Fate::Doubtful)
             }
@@ -217,6 +225,20 @@ impl ServiceEvidence<'_> {
         let request = &self.history().operations[write].request;
         let excuse = self.queue_of(write, survey).or_else(|| survey.route.excuse_for(self.scenario, request));
         excuse.map_or(Fate::Lost(loss), Fate::waiting)
+    }
+
+    /// Whether the run may have skipped writes, and its calls show which. A user's own code may pass a write on in another form.
+    fn shows_skipped_writes(&self) -> bool {
+        !self.ids.compares_content && !self.simulation.exchanges().is_empty() && self.scenario.may_skip_writes()
+    }
+
+    /// Whether a write to a register was sent neither to a store nor to a cache that passes on only the newest value.
+    fn is_skipped(&self, write: usize) -> bool {
+        let keeps_writes = |service: usize| {
+            self.scenario.routes.is_store(service) || self.scenario.services[service].what.declaration().writes_behind
+        };
+        matches!(self.history().operations[write].request, Request::Write { .. })
+            && !self.deliveries().of(self.write_id(write)).iter().any(|delivery| keeps_writes(delivery.to))
     }
 
     fn was_sent_to_store(&self, write: usize) -> bool {
