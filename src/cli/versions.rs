@@ -1,39 +1,45 @@
 //! Keeps the runs of builds that simulate differently out of one sweep.
 //!
-//! Most corrections change only a few kinds of run. So a journal of another version or revision is not refused at once: a sample of
-//! its rows is replayed, and the sweep goes on if this build repeats them.
+//! Most corrections change only a few kinds of run. So a journal of another version or revision is not refused at once: its rows are
+//! replayed, and the sweep goes on if this build repeats them.
 
 use std::collections::BTreeSet;
 
 use partita_explore::{Row, Rows, Sweep};
-use partita_scenario::RunOptions;
+use partita_scenario::{RunOptions, SIMULATION_REVISION};
 
 use super::journal::JournalHeader;
 use super::many;
 use super::output::CommandError;
 use super::timed::quietly;
 
-/// The most rows that one command replays.
+/// The size of the sample that is replayed first. It is all that is replayed of the current revision.
 const MOST_REPLAYS: usize = 64;
 
 /// The index of a row, and the header and the rows of the journal that holds it.
 type StoredRow<'a> = (u64, &'a JournalHeader, &'a Rows);
 
-/// Replays a sample of the rows that other builds may have written, and fails at the first difference.
+/// Replays the rows that other builds may have written, and fails at the first difference.
 pub(super) fn check_alike<'a>(
     sweep: &Sweep,
     journals: impl IntoIterator<Item = (&'a JournalHeader, &'a Rows)>,
 ) -> Result<(), CommandError> {
     let has_own_code = sweep.points.iter().any(|point| point.scenario.may_run_own_code());
     let foreign = journals.into_iter().filter(|(header, _)| has_own_code || !header.is_current());
-    let sample =
-        sample(foreign.flat_map(|(header, rows)| rows.indexes().map(move |index| (index, header, rows))).collect());
-    if sample.is_empty() {
+    let mut stored: Vec<_> =
+        foreign.flat_map(|(header, rows)| rows.indexes().map(move |index| (index, header, rows))).collect();
+    let mut replayed = sample(stored.clone());
+
+    // A correction may have changed any one run of another revision.
+    let sampled: BTreeSet<_> = replayed.iter().map(|&(index, ..)| index).collect();
+    stored.retain(|(index, header, _)| header.revision != Some(SIMULATION_REVISION) && !sampled.contains(index));
+    replayed.extend(stored);
+    if replayed.is_empty() {
         return Ok(());
     }
 
-    let progress = many::progress(sample.len() as u64);
-    let result = progress.wrap_iter(sample.into_iter()).try_for_each(|stored| replay(sweep, stored));
+    let progress = many::progress(replayed.len() as u64);
+    let result = progress.wrap_iter(replayed.into_iter()).try_for_each(|stored| replay(sweep, stored));
     progress.finish_and_clear();
     result
 }
