@@ -7,6 +7,7 @@
 //! Here the forms of results and error texts stand in for branches. `.ci/fuzz` has slower targets with the coverage of libFuzzer.
 
 mod fuzzer;
+mod outside_files;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 

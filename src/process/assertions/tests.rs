@@ -60,6 +60,22 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
+    fn no_damage_to_a_line_causes_a_panic(
+        cut in any::<prop::sample::Index>(),
+        length in 0..12_usize,
+        inserted in r#"(null|true|-1|1e999|\\ud83d|[\[\]{}":,\\\n é]|"antithesis_setup"|"details"){0,4}"#,
+    ) {
+        let mut bytes = line("always", false, true, true).repeat(2).into_bytes();
+        let start = cut.index(bytes.len());
+        bytes.splice(start..(start + length).min(bytes.len()), inserted.bytes());
+
+        let mut assertions = Assertions::default();
+        for piece in bytes.chunks(50 + length) {
+            _ = assertions.take(NodeId(0), 2, Time::ZERO, piece);
+        }
+    }
+
+    #[test]
     fn a_line_may_come_in_any_pieces_between_those_of_another_process(size in 1..200_usize) {
         let [sound, violated] = [true, false].map(|condition| line("always", condition, true, true));
         let mut assertions = Assertions::default();
