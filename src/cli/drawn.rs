@@ -89,10 +89,14 @@ pub(super) fn file_names(plot: &str) -> [String; 2] {
 /// Returns a message if no run has one of these figures.
 pub(super) fn unknown_figure(columns: &[String], rows: &Rows) -> Option<String> {
     let known = figure_columns(rows.iter());
-    let unknown = columns.iter().find(|column| !known.contains(column))?;
-    let advice = closest(unknown, known.iter().map(String::as_str))
-        .map_or("figures.csv lists the figures".to_owned(), |near| format!("did you mean {near}?"));
-    Some(format!("no run has the figure {unknown}; {advice}"))
+    let sentences = columns.iter().filter(|column| !known.contains(column)).map(|unknown| {
+        let longer = known.iter().map(String::as_str).find(|name| name.ends_with(&format!("_{unknown}")));
+        let advice = longer
+            .or_else(|| closest(unknown, known.iter().map(String::as_str)))
+            .map_or("figures.csv lists the figures".to_owned(), |near| format!("did you mean {near}?"));
+        format!("no run has the figure {unknown}; {advice}")
+    });
+    sentences.reduce(|earlier, later| format!("{earlier}\n{later}"))
 }
 
 /// Whether a file is a plot that Partita has written. A plot that was saved from an editor belongs to the user.

@@ -81,9 +81,10 @@ pub(super) fn explore(registry: &Registry, arguments: &ExploreArguments, output:
     many::warn_of_missing_hypothesis(&scenario, output);
     caveats.omissions().iter().for_each(|warning| output.hint(&format!("warning: {warning}")));
     if found.is_without_choice() {
-        output.hint(
-            "nothing was explored: allow late messages (--deliveries 2ms), or another start of a fault (--move FAULT)",
-        );
+        output.hint(match arguments.deliveries {
+            None => "nothing was explored: allow late messages (--deliveries 2ms), or another start of a fault (--move FAULT)",
+            Some(_) => "nothing was explored: no message could be late, and those on `fifo` links never are",
+        });
     }
     Ok(exit_code(&found))
 }

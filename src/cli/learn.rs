@@ -223,7 +223,7 @@ fn markdown(taught: &Taught<'_>) -> String {
          which `partita learn --markdown` prints, follow the routes in turn. Links and commands use the number in a lesson's heading,\n\
          whereas the screens of a route count from 1: \"`cap` 2\" is shown there as lesson 2.\n\n\
          The right prediction is in bold, and the command below it runs the experiment in a terminal. With `--report lesson.html`, it\n\
-         also writes [a page](page.md#question-and-answer) for a projector. That page does not know the lesson's question, so ask it yourself.\n\n\
+         also writes [a page](page.md#question-and-answer) for a projector. Ask the lesson's question first, because the output and the page give the answer.\n\n\
          On Linux you can follow lesson 4 with [a demonstration on real databases](playground.md#cap-on-real-databases), in which etcd and Redis go through\n\
          one partition.\n";
     let (mut text, page) = match taught.file {

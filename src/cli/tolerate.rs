@@ -216,9 +216,9 @@ fn point(scenario: Scenario, arguments: &TolerateArguments, test: SequentialTest
 }
 
 /// Opens the scenario file. Its neutral faults are muted, unless one is neutral at both ends of the range, which is a mistake.
-fn varied_file<'a>(
+fn varied_file(
     registry: &Registry,
-    arguments: &'a TolerateArguments,
+    arguments: &TolerateArguments,
     pointer: &str,
     scale: &Scale,
 ) -> Result<ChangedFile, CommandError> {

@@ -35,7 +35,10 @@ fn only_files_that_partita_wrote_are_removed() {
     check(&format!("{sweep} --seeds 0..1"), &own, &format!("{sweep} --seeds 0..2 --resume"));
     check("sweep lost.json --seeds 0..1 --out p", &["d/holding.svg"], "collect p --out c");
     folder.run("plot p --out d", 0);
-    assert_eq!(folder.files("d"), ["holding.svg", "latency-cdf.svg", "latency-cdf.vl.json"]);
+    assert_eq!(
+        folder.files("d"),
+        ["holding.svg", "latency-cdf.svg", "latency-cdf.vl.json", "latency-tail.svg", "latency-tail.vl.json"]
+    );
 
     folder.run("sweep small.json --seeds 0..1 --out planned --plan", 0);
     folder.run("shard planned 1", 0);

@@ -56,7 +56,10 @@ fn nothing_of_an_earlier_command_passes_for_the_next_ones() {
     folder.run("plot series --out plots", 0);
     assert!(folder.files("plots").len() > 1);
     folder.run("plot fresh --out plots", 0);
-    assert_eq!(folder.files("plots"), ["latency-cdf.svg", "latency-cdf.vl.json"]);
+    assert_eq!(
+        folder.files("plots"),
+        ["latency-cdf.svg", "latency-cdf.vl.json", "latency-tail.svg", "latency-tail.vl.json"]
+    );
 
     folder.run("explore lost.json --bound 0 --out explored", 1);
     assert!(folder.files("explored").len() > 1);

@@ -164,7 +164,7 @@ fn sizes_and_endpoints_pass_through_a_queue_and_a_failure_shrinks_without_the_fi
         folder.write("a.json", file.to_string()).run("run a.json", code);
     }
 
-    folder.run("shrink a.json --out small.json", 1);
+    folder.run("shrink a.json --out small.json", 0);
     std::fs::remove_file(folder.path("log.csv")).unwrap();
     folder.run("run small.json", 1);
 }

@@ -1,6 +1,6 @@
 //! A log of requests: the time of each, and perhaps its sizes, its object and its endpoint.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
@@ -34,7 +34,7 @@ pub(super) fn read(table: &Table, source: &TableSource) -> Result<Value, String>
     let unit = table.checked_unit(time, source.unit()?)?;
     let mut times = Times::new(&first, source, table.notation, unit);
     let [mut sizes, mut reply_sizes, mut keys, mut endpoints] = [const { String::new() }; 4];
-    let mut numbers_of_keys = HashMap::<String, usize>::new();
+    let mut numbers_of_keys = BTreeMap::<String, usize>::new();
     let mut names = Names::default();
     table.for_each_row(&mut |row| {
         match date {

@@ -122,8 +122,8 @@ impl Table {
         let title = self.header().get(column).map_or("", String::as_str);
 
         // A `d` or a `min` in a title is seldom a unit.
-        let words = title.split(|c: char| !c.is_alphabetic()).filter_map(|word| time_unit(word).ok());
-        let named = words.filter(|&named| named <= Span::from_secs(1)).last();
+        let mut words = title.split(|c: char| !c.is_alphabetic()).filter_map(|word| time_unit(word).ok());
+        let named = words.rfind(|&named| named <= Span::from_secs(1));
         match (named, unit) {
             (Some(named), Some(unit)) if named != unit => {
                 Err(format!("the column \"{title}\" of {} counts in {named}, but \"unit\" is {unit}", self.name))
@@ -134,6 +134,9 @@ impl Table {
 
     fn columns(&self) -> String {
         match &self.header()[..filled_width(self.header())] {
+            [] if self.width() == 1 => {
+                r#"it has one column; if spaces separate its cells, add "separator": " ""#.to_owned()
+            }
             [] => format!("it has no header, and its columns are numbered from 1 to {}", self.width()),
             titles => format!("it has the columns \"{}\"", titles.join("\", \"")),
         }

@@ -70,7 +70,7 @@ pub(super) fn links(
     let mut links = BTreeMap::new();
     if let Some(unknown) = zones.iter().find(|zone| !rows.contains_key(zone.as_str())) {
         let says = match unknown.as_str() {
-            "" => "round trips need zones: list those that the scenario uses in \"hosts.zones\"".to_owned(),
+            "" => r#"round trips need zones: name them in "hosts.zones", as in { "eu": {}, "us": {} }"#.to_owned(),
             _ => format!("the zone \"{unknown}\" has no round trips"),
         };
         problems.add(Problem::new(place, says).help(format!("the table has {}", listed(known()))));

@@ -18,7 +18,7 @@ pub(super) fn sentences(cause: &LoadCause) -> Text {
         LoadCause::LargestSender { among, percent: share, sender } => {
             let requests = match among {
                 Sent::WithinRateLimit => "the requests that it admitted in that time",
-                Sent::Admitted => "those requests",
+                Sent::Admitted => "the requests that it admitted",
                 Sent::UnappliedWrites => "those",
             };
             text!("Of {}, {} were for {}.", requests, percent(*share), sender_name(sender))
