@@ -207,12 +207,15 @@ fn liveness_needs_a_client_that_can_leave_a_dead_replica() {
     let retrying = json!([{ "retry": { "attempts": 2 } }, { "timeout": "200ms" }]);
     let by_key = json!({ "by": "by_key" });
     let cases = [
-        (json!({ "prefer": "api-0" }), true, false),
+        (json!({ "prefer": "api-0", "attempts": 2 }), true, true),
         (json!({ "prefer": "api-0", "guards": [] }), true, false),
         (json!({ "balance": by_key, "guards": [] }), true, false),
-        (json!({ "prefer": "api-0" }), false, true),
-        (json!({ "prefer": "api-1" }), true, true),
-        (json!({ "balance": by_key, "guards": retrying }), true, true),
+        (json!({ "prefer": "api-0", "guards": [] }), false, true),
+        (json!({ "prefer": "api-1", "guards": [] }), true, true),
+        (json!({ "balance": { "subset": 1 }, "guards": retrying }), true, false),
+        (json!({ "balance": { "by": "by_key", "redispatch": false }, "guards": retrying }), true, false),
+        (json!({ "prefer": "api-0", "guards": [{ "retry": { "attempts": 1 } }] }), true, false),
+        (json!({ "prefer": "api-0", "guards": retrying }), true, true),
     ];
 
     for (mut client, is_permanent, is_live) in cases {

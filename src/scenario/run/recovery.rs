@@ -10,6 +10,7 @@ use partita_kernel::{Draw, Gather, Purpose, Span, Streams, Time, stable_hash_str
 use partita_load::{ClientSettings, History, Load, Operation, Recording, ScriptedOperation, Workload};
 use partita_store::{RoutedRequest, SideCalls};
 
+use crate::model::client::Guarded;
 use crate::model::faults::Heal;
 use crate::model::scenario::{ClientSpec, Scenario};
 use crate::run::clients::{client_settings, later_load};
@@ -96,21 +97,29 @@ fn tries(scenario: &Scenario) -> usize {
     if scenario.side_calls() == SideCalls::Writes { TRIES } else { 1 }
 }
 
-/// Whether a client is tied to a replica that is still out of reach. Retries would take its probes to other replicas, which its own
-/// requests never ask. Under [`Heal::Core`] Partita has stopped the replicas itself, to test the service and not its clients.
-fn is_stranded(scenario: &Scenario, client: &ClientSpec, reachable: &NodeSet) -> bool {
-    let repeats = |guard: &Guard| {
-        matches!(guard, Guard::Retry(_) | Guard::Hedge(_) | Guard::Repeater(_) | Guard::NamedRepeater(..))
-    };
-    let (can_leave, chooses_by_key) = match &client.written.guarded {
-        Some((guards, balance)) => {
-            (guards.iter().any(repeats) || balance.outlier_detection.is_some(), balance.by == BalanceBy::ByKey)
-        }
-        None => (client.written.policy.attempts > 1, false),
-    };
+/// Returns the guards and the balancer that choose the replicas of a client, if it is tied to one that is still out of reach. The usual
+/// retries would take its probes to replicas that its own requests never ask. Under [`Heal::Core`] Partita has stopped the replicas
+/// itself, to test the service.
+fn stranded_routing(scenario: &Scenario, client: &ClientSpec, reachable: &NodeSet) -> Option<Guarded> {
+    // A driver leaves a dead replica by itself.
+    let (guards, balance) = client.written.guarded.as_ref()?;
+    if balance.outlier_detection.is_some() || scenario.heal == Heal::Core {
+        return None;
+    }
 
-    let mut ties = client.targets.iter().filter(|&&replica| client.prefer.map_or(chooses_by_key, |it| it == replica));
-    !can_leave && scenario.heal != Heal::Core && ties.any(|&replica| !reachable.contains(replica))
+    let has_replica_for_key = balance.by == BalanceBy::ByKey || balance.subset == Some(1);
+    let is_tied_to = |replica: NodeId| client.prefer.map_or(has_replica_for_key, |preferred| preferred == replica);
+    if !client.targets.iter().any(|&replica| is_tied_to(replica) && !reachable.contains(replica)) {
+        return None;
+    }
+
+    let makes_attempts = |guard: &&Guard| {
+        matches!(
+            guard,
+            Guard::Timeout(_) | Guard::Retry(_) | Guard::Hedge(_) | Guard::Repeater(_) | Guard::NamedRepeater(..)
+        )
+    };
+    Some((guards.iter().filter(makes_attempts).cloned().collect(), balance.clone()))
 }
 
 /// Returns how long a client waits for the answer to one attempt.
@@ -143,14 +152,14 @@ impl Probing {
         let recording = load.clone().finish(healed);
 
         let mut clients = Vec::new();
-        let mut balancers = Vec::new();
+        let mut routings = Vec::new();
         let mut endpoints = Vec::new();
         let mut planned = BTreeMap::new();
         for (index, client) in (0..).zip(&scenario.clients) {
             let mut tries = tries(scenario);
-            if is_stranded(scenario, client, &reach.reachable_at(client.node, healed)) {
+            if let Some(routing) = stranded_routing(scenario, client, &reach.reachable_at(client.node, healed)) {
                 tries = TRIES;
-                balancers.extend(client.written.guarded.as_ref().map(|(_, balance)| (client.node, balance)));
+                routings.push((client.node, routing));
             }
             let starts_within = if tries == 1 { Span::from_nanos(within.as_nanos() / STARTS_WITHIN) } else { within };
 
@@ -191,8 +200,8 @@ impl Probing {
 
         let congestion = CongestionControl::new(&recording.history.operations, tolerated_wait(scenario), simulation);
         let mut load = later_load(scenario, 1, clients, endpoints, seed, simulation)?;
-        for (client, balance) in balancers {
-            load.guard(client, [].into(), balance.clone());
+        for (client, (guards, balance)) in routings {
+            load.guard(client, guards, balance);
         }
         Some(Self { load, healed, within, queue: ProbeQueue::new(planned, congestion), deadline })
     }

@@ -4,7 +4,6 @@ use std::sync::LazyLock;
 
 use serde_json::{Map, Value, json};
 
-use super::declared::Declaration;
 use super::outline::{Deferred, Domain, Outline};
 use super::scalars::{NAME_PATTERN, name, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
@@ -62,15 +61,14 @@ impl<T: 'static> Shape<T> {
         self,
         read: impl Fn(&Self, Input<'_>) -> Option<Reading<U>> + Send + Sync + 'static,
     ) -> Shape<U> {
-        Shape::new(Wrapped { shape: self, read, declaration: None })
+        Shape::new(Wrapped { shape: self, read })
     }
 }
 
-/// A shape with another way of reading, or with a declaration in its outline.
-pub(super) struct Wrapped<T, F> {
-    pub(super) shape: Shape<T>,
-    pub(super) read: F,
-    pub(super) declaration: Option<Declaration>,
+/// See [`Shape::wrapped`].
+struct Wrapped<T, F> {
+    shape: Shape<T>,
+    read: F,
 }
 
 impl<T, U, F: Fn(&Shape<T>, Input<'_>) -> Option<Reading<U>> + Send + Sync> Form<U> for Wrapped<T, F> {
@@ -83,8 +81,7 @@ impl<T, U, F: Fn(&Shape<T>, Input<'_>) -> Option<Reading<U>> + Send + Sync> Form
     }
 
     fn outline(&self) -> Outline {
-        let outline = self.shape.0.outline();
-        if let Some(declaration) = self.declaration { declaration.added_to(outline) } else { outline }
+        self.shape.0.outline()
     }
 
     fn types(&self) -> Types {

@@ -2,14 +2,15 @@
 
 use std::mem::discriminant;
 
-use super::compound::Wrapped;
+use serde_json::Value;
+
 use super::outline::Outline;
 use super::role::{Part, Role};
-use super::shape::{Input, Shape};
+use super::shape::{Definitions, Form, Input, Reading, Shape, Types};
 use super::tuning::Tuning;
 
 #[derive(Clone, Copy)]
-pub(super) enum Declaration {
+enum Declaration {
     Role(Role),
     Part(Part),
     OnWord(&'static str),
@@ -17,7 +18,7 @@ pub(super) enum Declaration {
 }
 
 impl Declaration {
-    pub(super) fn added_to(self, mut outline: Outline) -> Outline {
+    fn added_to(self, mut outline: Outline) -> Outline {
         match self {
             Self::Role(role) => outline.role = Some(role),
             Self::Part(part) => outline.part = Some(part),
@@ -58,7 +59,33 @@ impl<T: 'static> Shape<T> {
     }
 
     fn declaring(self, declaration: Declaration) -> Self {
-        let read = |shape: &Self, input: Input<'_>| shape.0.read(input);
-        Self::new(Wrapped { shape: self, read, declaration: Some(declaration) })
+        Self::new(Declared { shape: self, declaration })
+    }
+}
+
+struct Declared<T> {
+    shape: Shape<T>,
+    declaration: Declaration,
+}
+
+impl<T> Form<T> for Declared<T> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
+        self.shape.0.read(input)
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.shape.0.describe(definitions)
+    }
+
+    fn outline(&self) -> Outline {
+        self.declaration.added_to(self.shape.0.outline())
+    }
+
+    fn types(&self) -> Types {
+        self.shape.0.types()
+    }
+
+    fn expects(&self) -> String {
+        self.shape.0.expects()
     }
 }
