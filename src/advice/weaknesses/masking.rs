@@ -12,7 +12,7 @@ use super::confirm::differ_by_chance;
 use super::control::{Control, JUDGED_REQUESTS, SHORTEST_WINDOW, has_endless_load};
 use super::experiment::{Experiment, Mode, Stage, Target};
 use super::goal::{Goal, Level, Scope};
-use super::result::{Mechanism, Obstacle, Question, WeaknessId};
+use super::result::{Harm, Mechanism, Obstacle, Question, WeaknessId};
 use super::runner::Observation;
 use super::setup::Setup;
 use super::strict;
@@ -84,7 +84,10 @@ impl<'a> HeldRuns<'a> {
     /// Judges a claim with as few runs as decide it. In the `first` run of the experiment the fault has ended.
     pub(super) fn candidate(&mut self, first: &Observation, claim: &Claim) -> Result<Option<Candidate>, Obstacle> {
         let found = self.miss_of_capped_goals(first, claim)?;
-        if found.as_ref().is_some_and(|candidate| candidate.finding.level == Level::Weakness) {
+
+        // A narrow miss of 99% would make a scenario that passes under other seeds, although it is far from a stated 99.9%.
+        let is_narrow = |harm: &Harm| matches!(harm, Harm::Requests { goal, tally, .. } if tally.bad_share() < goal.allowed + CLEAR_MARGIN);
+        if found.as_ref().is_some_and(|it| it.finding.level == Level::Weakness && !is_narrow(&it.finding.harm)) {
             return Ok(found);
         }
         Ok(self.miss_of_strict_objectives(first, claim)?.or(found))

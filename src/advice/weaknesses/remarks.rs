@@ -37,7 +37,7 @@ pub(super) fn remarks(control: &Control, written: &DesignFacts, experiments: &[E
         return remarks;
     }
 
-    if objectives::strict(facts).iter().any(|objective| matches!(objective.phase, Phase::After | Phase::Always)) {
+    if !objectives::strict(facts).is_empty() {
         remarks.push(Remark::Capped);
     }
 

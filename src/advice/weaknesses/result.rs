@@ -235,7 +235,7 @@ pub enum Remark {
     /// These autoscaled services start with these numbers of replicas, and not as the file says.
     Settled(Vec<(String, usize)>),
     NoObjectives,
-    /// For the recovery, objectives are judged as at most 99% and p95.
+    /// For the recovery and for clear misses, objectives are judged as at most 99% and p95.
     Capped,
     /// These checks could not be judged in the control run.
     SetAside(Vec<String>),

@@ -411,7 +411,7 @@ pub(super) fn remark(review: &Review, remark: &Remark) -> String {
             format!("No outage filled \"{queue}\". It refuses messages if its workers stand still for about {lasts}.")
         }
         Remark::NoObjectives => "The file states no availability or latency under `always` or `during`, so 5% of bad requests is the limit.".to_owned(),
-        Remark::Capped => "A design counts as recovered once it meets 99% and p95, because a window has only about 300 requests.".to_owned(),
+        Remark::Capped => "Recovery, and faults that do far more harm than your objectives allow, were judged by 99% and p95, which takes shorter runs.".to_owned(),
         Remark::SetAside(checks) => {
             let names = list(checks.iter().map(|check| format!("`{check}`")));
             format!("Not judged, because the run without a fault does not show that it holds: {names}.")
