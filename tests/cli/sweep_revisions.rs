@@ -83,18 +83,25 @@ fn rows_of_this_revision_are_not_replayed() {
 /// Of 126 rows, the sample has the first, and 63 of the other 125: the odd seeds.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn the_sample_of_a_long_sweep_is_bounded_and_has_its_end_and_its_rare_failures() {
+fn all_runs_of_another_revision_are_replayed_and_a_sample_of_another_version() {
     let folder = folder("sample");
     folder.run("sweep tiny.json --seeds 0..126 --out out", 0);
     let original = folder.read("out/rows.jsonl");
 
     let failure = json!({ "check": "lost_writes", "class": "safety" });
-    for (seed, field, value, code) in
-        [(125, "digest", json!(7), 2), (100, "failure", failure, 2), (100, "digest", json!(7), 0)]
-    {
+    let cases = [
+        (true, 125, "digest", json!(7), 2),
+        (true, 100, "failure", failure, 2),
+        (true, 100, "digest", json!(7), 0),
+        (false, 100, "digest", json!(7), 2),
+    ];
+    for (has_same_revision, seed, field, value, code) in cases {
         folder.write("out/rows.jsonl", &original);
         edit(&folder, "out/rows.jsonl", |lines| {
-            set_revision(&mut lines[0], None);
+            match has_same_revision {
+                true => lines[0]["partita"] = json!("0.0.1"),
+                false => set_revision(&mut lines[0], None),
+            }
             lines[1 + seed][field] = value;
         });
         folder.run("sweep tiny.json --seeds 0..127 --out out --resume", code);

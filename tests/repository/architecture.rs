@@ -290,6 +290,7 @@ const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
     ("scenario/format/migrate/old_defaults", "single"),
     ("scenario/format/migrate/old_defaults", "handler"),
     ("scenario/format/migrate/old_defaults", "cache"),
+    ("scenario/format/migrate/old_defaults", "topic"),
     ("advice/weaknesses/result", "single"),
     ("scenario/format/network", "queue"),
     ("scenario/format/faults/links", "queue"),

@@ -75,11 +75,14 @@ fn a_later_overwrite_does_not_excuse_a_write_that_the_steps_skip() {
     });
 
     for services in [direct("50%"), queue(steps("50%"))] {
+        // The final state of a log shows each skipped append, and the same seed skips the same requests.
+        let mut appending = parts.clone();
+        appending["clients"]["operations"] = json!({ "append": 1 });
+        let skipped = lost_figure(&run(&services, &appending));
+        assert!(matches!(skipped, Some(Quantity::Count(35..=65))), "{skipped:?}");
+
         let run = run(&services, &parts);
-        let Some(Quantity::Count(stored)) = figure(&run, "requests", &of_service("db")) else { panic!("no figure") };
-        let skipped = run.history().operations.len() as u64 - stored;
-        assert!(skipped > 20);
-        assert_eq!((run.verdict, lost_figure(&run)), (LOST, Some(Quantity::Count(skipped))));
+        assert_eq!((run.verdict, lost_figure(&run)), (LOST, skipped));
     }
 
     // Both branches store the write, but in different stores.
@@ -143,7 +146,7 @@ fn a_dead_letter_that_reached_one_of_two_stores_is_listed() {
 }
 
 #[test]
-fn a_message_that_a_handler_filters_out_is_not_dropped() {
+fn a_write_that_a_switch_keeps_from_its_store_is_lost_as_an_append_would_be() {
     // The switch is off while the four writes arrive.
     let steps = json!([{ "if": { "switch": "storing", "then": [call("db")] } }]);
     let group = json!({ "api": { "topic": {} }, "w": skipping("g", steps.clone()), "db": { "single": {} } });
@@ -151,7 +154,7 @@ fn a_message_that_a_handler_filters_out_is_not_dropped() {
         let mut parts = six_writes("api", "db-0");
         parts["faults"] = json!([{ "switch": { "name": "storing", "where": ["w-0"], "at": "2s", "for": "5s" } }]);
         let run = run(&services, &parts);
-        assert_eq!((result(&run), left_out(&run)), ((Verdict::Holds, "0 lost writes", Some(6)), vec![]));
+        assert_eq!((result(&run), left_out(&run)), ((LOST, "4 lost writes", Some(6)), vec![]));
     }
 }
 

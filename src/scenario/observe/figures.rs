@@ -2,6 +2,7 @@
 
 use partita_check::{Figure, FigureSpec, Phase, Quantity, load_figures, mean_latency_of, performance_figures};
 use partita_host::WAITING_SHARE;
+use partita_kernel::Arrange;
 
 use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
@@ -21,7 +22,10 @@ impl FinishedRun<'_> {
         let mut figures = if names.is_empty() {
             Vec::new()
         } else if names.iter().all(|name| FigureSpec::named(name).is_some_and(|row| row.is_kept_by_host)) {
-            self.figures_of_host()
+            // The shares of waiting requests come last among all figures too.
+            let mut of_host = self.figures_of_host();
+            of_host.arrange_by_key(|figure| figure.name == WAITING_SHARE);
+            of_host
         } else {
             self.figures(services).to_vec()
         };

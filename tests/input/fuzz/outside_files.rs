@@ -9,7 +9,6 @@ use super::{JSON, fuzz, read_scenario};
 use crate::support::{files_below, scratch};
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn tables() {
     static FILES: AtomicU64 = AtomicU64::new(0);
     const WORDS: &[&str] =
