@@ -135,6 +135,24 @@ fn scaling_in_kills_only_the_job_that_outlasts_a_grace() {
 }
 
 #[test]
+fn scaling_in_kills_a_long_job_by_default() {
+    // Each job takes a minute. The first ends at 61 s, so the second worker is removed at 65 s, and killed 31 s later.
+    // Its job starts 5 s after `ready_after`, and ends at 95 s or at 97 s.
+    let run_with = |ready_after: &str| {
+        let mut file = scaled_jobs(None);
+        file["services"]["jobs"]["queue"]["visibility_timeout"] = json!("2m");
+        file["services"]["api"]["handler"]["steps"][1] = json!({ "wait": "1m" });
+        file["services"]["api"]["scale"]["ready_after"] = json!(ready_after);
+        run_file(&file, 1)
+    };
+    assert_eq!(run_with("30s").verdict, Verdict::Holds);
+
+    let killed = run_with("32s");
+    assert_eq!(killed.verdict, Verdict::Refuted(Class::Safety));
+    assert_says(&check(&killed, "doubled").explanation, &["The autoscaler was scaling in, and its `grace` of 30s"]);
+}
+
+#[test]
 fn the_report_names_the_grace_of_the_autoscaler() {
     let run = run_file(&scaled_jobs(Some("9s")), 1);
     let explanation = &check(&run, "doubled").explanation;

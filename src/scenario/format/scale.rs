@@ -124,7 +124,7 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let drain = fields.maybe(
         "drain",
         "Shuts a removed replica down as a rollout with `drain` does: it serves for `delay`, and then it only finishes its work, at \
-         most until `grace`. By default it runs for at least 30 s, and is never killed while it has work.",
+         most until `grace`. By default it is killed 30 s after its callers have learnt of the removal.",
         object(drain_times).tuned(Tuning::NeverAdded),
     );
     if every? < Span::from_millis(1) {

@@ -30,7 +30,7 @@ pub(crate) struct HealthLog<'a> {
     /// The events in chronological order.
     pub(crate) events: &'a [HealthEvent],
     pub(crate) ready_counts: &'a [(Time, u32)],
-    /// The processes that an autoscaler with `drain` has stopped, each with the time.
+    /// The processes that an autoscaler has stopped, each with the time.
     pub(crate) stops: &'a [(NodeId, Time)],
     pub(crate) callers_learn_after: Span,
 }

@@ -49,8 +49,7 @@ impl LifeCycles {
                 spec.operated.scale.as_ref().map(|it| Autoscaler::new(service, it.value.clone(), simulation));
             let prober = spec.health().map(|_| Prober::new(spec, &replicas, seed, simulation));
 
-            let drain = spec.operated.scale.as_ref().and_then(|scale| scale.value.drain);
-            let longest_grace = grace_of_rollouts.max(drain.map(|drain| drain.grace));
+            let longest_grace = grace_of_rollouts.max(spec.operated.scale.as_ref().map(|scale| scale.value.grace()));
             life_cycles.push(LifeCycle { service, replicas, scaler, prober, is_drained, longest_grace });
         }
         Self(life_cycles)
@@ -100,7 +99,9 @@ impl LifeCycles {
 
     /// Returns the longest grace among the services in which a draining replica still has work that a kill may interrupt.
     pub(crate) fn open_grace(&self, simulation: &Simulation) -> Option<Span> {
-        let is_at_risk = |node| simulation.is_departing(node) && simulation.has_work_in_progress(node);
+        let is_at_risk = |node| {
+            (simulation.is_departing(node) || simulation.is_scaled_in(node)) && simulation.has_work_in_progress(node)
+        };
         self.0.iter().filter(|it| it.replicas.nodes().any(is_at_risk)).filter_map(|it| it.longest_grace).max()
     }
 

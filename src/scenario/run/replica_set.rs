@@ -17,18 +17,25 @@ use partita_host::{Departure, NodeId, NodeSet, Simulation, class};
 use partita_kernel::{Span, Time};
 
 use crate::model::scenario::ServiceSpec;
+use crate::model::service::ScaleSpec;
 use crate::run::listings::Listings;
 
 /// The token that wakes the sets of replicas and their autoscalers.
 pub(crate) const SCALE: u64 = 16;
 
-/// Without `drain`: the minimum time that a replica runs after callers have learnt of its removal, and the interval at which it is
-/// then checked until it has finished its work.
-const LEAST_DRAIN: Span = Span::from_secs(30);
-const DRAIN_CHECK: Span = Span::from_secs(1);
+/// Without `drain`, a replica runs for this long after callers have learnt of its removal, and is then killed even if it has work. It is
+/// the default `terminationGracePeriodSeconds` of Kubernetes.
+const DEFAULT_GRACE: Span = Span::from_secs(30);
 
 /// The default of `callers_learn_after` for a service without `scale`.
 const CALLERS_LEARN_AFTER: Span = Span::from_secs(1);
+
+impl ScaleSpec {
+    /// Returns the time for which a removed replica may go on working.
+    pub(crate) fn grace(&self) -> Span {
+        self.drain.map_or(DEFAULT_GRACE, |drain| drain.grace)
+    }
+}
 
 /// Returns the time until the callers of a service learn that a replica has come or gone.
 pub(crate) fn callers_learn_after(service: &ServiceSpec) -> Span {
@@ -56,7 +63,7 @@ enum ReplicaStage {
     },
     /// An autoscaler without `drain` has removed the replica.
     Draining {
-        check_at: Time,
+        stop_at: Time,
     },
 }
 
@@ -206,11 +213,8 @@ impl ReplicaSet {
                     started.push(index);
                 }
                 _ if index >= self.regular && simulation.is_parked(*node) => *stage = ReplicaStage::Spare,
-                ReplicaStage::Draining { check_at } if check_at <= now && simulation.has_work_in_progress(*node) => {
-                    *stage = ReplicaStage::Draining { check_at: now + DRAIN_CHECK };
-                    simulation.schedule_token(now + DRAIN_CHECK, class::CHECK, SCALE);
-                }
-                ReplicaStage::Draining { check_at } if check_at <= now => {
+                ReplicaStage::Draining { stop_at } if stop_at <= now => {
+                    self.stops.push((*node, now));
                     simulation.park(*node);
                     *stage = ReplicaStage::Parked;
                 }
@@ -320,7 +324,7 @@ impl ReplicaSet {
     /// drained by a rollout, then the newest ones.
     pub(crate) fn remove(&mut self, count: u32, simulation: &mut Simulation) {
         let now = simulation.now();
-        let check_at = if self.drain.is_some() { now } else { now + self.callers_learn_after + LEAST_DRAIN };
+        let stop_at = if self.drain.is_some() { now } else { now + self.callers_learn_after + DEFAULT_GRACE };
         let rank = |(index, &(node, stage)): (usize, &(NodeId, ReplicaStage))| match stage {
             _ if self.removals.contains_key(&node) => Some((3, self.removals[&node].successor_at?, index)),
             ReplicaStage::Starting { ready_at } => Some((2, ready_at, index)),
@@ -346,13 +350,13 @@ impl ReplicaSet {
                 self.removals.insert(*node, Removal { termination, successor_at: None });
                 self.departed.insert(*node);
             } else {
-                *stage = ReplicaStage::Draining { check_at };
+                *stage = ReplicaStage::Draining { stop_at };
                 simulation.set_draining(*node, true);
             }
         }
 
         self.announce(simulation);
-        simulation.schedule_token(check_at, class::CHECK, SCALE);
+        simulation.schedule_token(stop_at, class::CHECK, SCALE);
         simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
     }
 }

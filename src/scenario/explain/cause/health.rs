@@ -79,13 +79,13 @@ impl<'a> Diagnosis<'_, 'a> {
     pub(crate) fn kills_by_autoscaler(&self, group: &[RequestCause<'a>]) -> Option<FailureCause> {
         let explainer = self.explainer;
         let service = &explainer.run.scenario.services[explainer.service(group[0].node)?];
-        let drain = service.operated.scale.as_ref()?.value.drain?;
+        let grace = service.operated.scale.as_ref()?.value.grace();
 
         let stops = explainer.health_of(group[0].node)?.stops;
         let is_cause = group
             .iter()
             .all(|cause| stops.iter().any(|&(node, at)| node == cause.node && (cause.from..=cause.to).contains(&at)));
-        is_cause.then_some(FailureCause::KilledByAutoscaler(drain.grace))
+        is_cause.then_some(FailureCause::KilledByAutoscaler(grace))
     }
 
     /// Finds the rollouts that brought a service down to its fewest ready replicas.
