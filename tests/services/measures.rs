@@ -263,3 +263,20 @@ fn further_attempts_are_not_reported_as_a_part_of_the_requests() {
     let [_, details] = reports(&handler(&json!([{ "work": "1ms" }])), &parts);
     assert!(details.contains("retry made 4 more attempts for 2 requests"), "{details}");
 }
+
+#[test]
+fn idle_services_do_not_dilute_a_busy_one() {
+    // 90 requests a second of 10 ms each keep the one core of "api" 90% busy. Over all ten cores, that would be 9%.
+    let services = json!({
+        "front": { "handler": { "replicas": 9, "steps": [{ "call": "api" }] } },
+        "api": { "handler": { "replicas": 1, "steps": [{ "work": "10ms" }] } },
+    });
+    for (limit, holds) in [("88%", false), ("92%", true)] {
+        let file = json!({
+            "version": 1, "title": "One busy service", "duration": "5s", "services": services,
+            "clients": { "app": { "calls": "front", "arrivals": { "constant": "90/s" }, "operations": { "read": 1 } } },
+            "hypothesis": { "always": [{ "busy": { "at_most": limit } }] },
+        });
+        assert_eq!(support::run_file(&file, 1).verdict.name(), if holds { "holds" } else { "refuted" }, "{limit}");
+    }
+}

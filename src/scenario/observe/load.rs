@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use partita_check::{Expectation, Interval, Phase, Strain, Windows};
+use partita_check::{BILLION, Expectation, Interval, Phase, Strain, Windows};
 use partita_host::{
     CACHE_HITS, CACHE_MISSES, CONNECTIONS, CacheCorrections, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId,
     REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation, shard_name,
@@ -118,7 +118,12 @@ impl<'a> LoadWindow<'a> {
                 Strain::Attempts { sent, operations }
             }
             (Expectation::Busy { .. }, _) => {
-                let (computed, cores) = self.busy_nodes(&self.loaded_nodes(named))?;
+                // The idle cores of one service cannot do the work of another.
+                let loaded = self.services(named).filter(|&service| self.is_loaded(service));
+                let of_service = |service| self.busy_nodes(&Vec::from_iter(self.replicas_meant(service, named)));
+                let (computed, cores) = loaded.filter_map(of_service).max_by_key(|&(computed, cores)| {
+                    (u128::from(computed.as_nanos()) * u128::from(BILLION)).checked_div(cores.as_nanos().into())
+                })?;
                 Strain::Busy { computed, cores }
             }
             (Expectation::Wasted { .. }, _) => self.wasted(named),
