@@ -307,3 +307,35 @@ fn an_insertion_by_the_caller_that_a_failover_discards_is_told_so() {
     let says = run(&services, &parts).checks.remove(0).explanation;
     assert!(says.contains("A failover discarded it"), "{says}");
 }
+
+#[test]
+fn the_reads_of_two_services_have_to_agree_on_one_order() {
+    // A write is in the store from 1 s on, and is acknowledged at 6 s. "direct" shows it at 2 s, and "cached" keeps the old value.
+    let run_with_cached_read_at = |at: &str| {
+        let steps =
+            json!({ "reads": [{ "call": "db", "cache": "copies" }], "writes": [{ "call": "db" }, { "wait": "5s" }] });
+        let script = json!([
+            { "number": 1, "at": "500ms", "read": { "key": 0 } },
+            { "number": 2, "at": "1s", "write": { "key": 0, "value": 1 } },
+            { "number": 3, "at": at, "read": { "key": 0 } },
+        ]);
+        let file = json!({
+            "version": 1, "title": "Two ways to one store", "duration": "10s",
+            "services": {
+                "db": single(), "copies": { "cache": { "ttl": "1h" } },
+                "direct": handler(json!([{ "call": "db" }])), "cached": handler(json!([{ "by_request": steps }])),
+            },
+            "clients": {
+                "first": { "calls": "direct", "operations": { "script": [{ "number": 1, "at": "2s", "read": { "key": 0 } }] } },
+                "second": { "calls": "cached", "timeout": "8s", "operations": { "script": script } },
+            },
+            "hypothesis": { "always": ["linearizable"] },
+        });
+        crate::support::run_file(&file, 1)
+    };
+    assert_eq!(run_with_cached_read_at("1500ms").verdict, Verdict::Holds);
+
+    let inverted = run_with_cached_read_at("3s");
+    assert_eq!(inverted.verdict, UNSAFE);
+    assert!(check(&inverted, "linearizable").explanation.contains(r#""direct" and "cached" together"#));
+}

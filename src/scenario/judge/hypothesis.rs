@@ -15,6 +15,7 @@ use crate::judge::load::judge_load;
 use crate::judge::scripts::judge_script;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::server_errors::with_server_errors;
+use crate::judge::shared_objects::joint_violation;
 use crate::judge::stuck_calls::account_for_stuck_calls;
 use crate::judge::test_commands::{account_for_own_failures, judge_test};
 use crate::judge::unfinished_work::account_for_unfinished_work;
@@ -121,7 +122,12 @@ fn judge_services<'a>(
         let lead = || Lead::Service { service: service.place(), expectation: expectation.clone(), trail };
         Judged { lead: finding.is_refuted().then(lead), finding }
     };
-    concerned.into_iter().map(judge).collect()
+    let mut judged: Vec<_> = concerned.into_iter().map(judge).collect();
+
+    if subject.is_none() && !judged.iter().any(|it| it.finding.is_refuted()) {
+        judged.extend(joint_violation(services, phase, expectation).map(Judged::from));
+    }
+    judged
 }
 
 /// Judges the copies behind change feeds. One that gets no write of the judged kind has no finding.

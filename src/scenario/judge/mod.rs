@@ -24,6 +24,7 @@ pub(crate) mod scripts;
 pub(crate) mod served;
 mod server_errors;
 pub(crate) mod service;
+mod shared_objects;
 mod stale_copies;
 pub(crate) mod stalls;
 pub(crate) mod stuck_calls;
