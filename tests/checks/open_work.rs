@@ -156,6 +156,7 @@ fn work_that_outlasts_a_limit_is_inconclusive_and_named() {
         "lost_writes",
         { "of": "jobs", "waited": { "at_most": "5h" } },
         { "of": "jobs", "waited": { "at_most": "5m" } },
+        { "figure": { "name": "operations", "at_most": 700 } },
     ]);
 
     let events = run(&file).events;
@@ -165,7 +166,7 @@ fn work_that_outlasts_a_limit_is_inconclusive_and_named() {
         file["limits"] = limits;
         let run = run(&file);
         let verdicts: Vec<_> = run.checks.iter().map(|check| check.verdict).collect();
-        assert_eq!(verdicts, [Verdict::Inconclusive, Verdict::Inconclusive, EXCEEDED], "{limit}");
+        assert_eq!(verdicts, [Verdict::Inconclusive, Verdict::Inconclusive, EXCEEDED, Verdict::Holds], "{limit}");
         assert_says(&run.notes[0], &[limit, "messages in \"jobs\""]);
     }
 }

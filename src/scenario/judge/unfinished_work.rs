@@ -41,7 +41,9 @@ pub(super) fn account_for_unfinished_work(run: &FinishedRun<'_>, clause: &Clause
         return;
     }
 
-    let is_of_all_clients = clause.subject.is_none() && !clause.what.needs.load;
+    // A figure without `of` is that of all clients.
+    let is_figure = matches!(clause.what.judged_by, JudgedBy::Observations(_));
+    let is_of_all_clients = clause.subject.is_none() && (is_figure || !clause.what.needs.load);
     if effect == WorkEffect::Calls && is_of_all_clients {
         return;
     }
