@@ -210,6 +210,7 @@ fn a_limit_that_is_too_tight_is_named() {
     check("breaker-outlasts-outage", &["\"blip\"", "`open_for`"], &[]);
     check("no-repair", &["runs without"], &[]);
     check("unsynced-write", &["\"power\"", "had not been synced"], &[]);
+    check("volatile-disk", &["\"power\"", "not `persistent`"], &["had not been synced"]);
     assert!(!explanation("wiped-disk", 1).contains("synced"));
     check("unordered-queue", &["does not keep the `order` of a key"], &[]);
     let found = explanation("global-lock", 1);

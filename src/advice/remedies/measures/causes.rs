@@ -79,6 +79,7 @@ pub(crate) fn usual_repairs(cause: &NamedSetting, draft: &Draft) -> Vec<Vec<Tech
         | S::DeduplicateFor
         | S::Durable
         | S::ElseAfter
+        | S::Persistent
         | S::Fence => &[],
         S::Fencing | S::KeepFor | S::Leases | S::MaxReceives | S::OnFailure | S::Order | S::R | S::Reads => &[],
         S::RememberFor

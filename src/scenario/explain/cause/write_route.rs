@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{Key, SpanKind, SpanOutcome};
+use partita_host::{Key, NodeId, SpanKind, SpanOutcome};
 use partita_kernel::Time;
 
 use super::compensations::COMPENSATIONS;
@@ -169,11 +169,22 @@ impl Diagnosis<'_, '_> {
             }
             WriteStop::Held(serve) | WriteStop::Accepted(serve) => {
                 let span = &explainer.trees.all()[serve];
-                let is_unsynced = explainer.loses_only_unsynced_writes(span.node, span.end);
                 let kill = self.killed_after(span.node, (span.end, lost_by))?;
-                Some(kill.then(is_unsynced.then(|| WriteCause::Unsynced(explainer.owner(span.node)))))
+                Some(kill.then(self.lost_on_disk(span.node, span.end)))
             }
         }
+    }
+
+    /// Finds why the only replica of a store had lost a write after its restart.
+    fn lost_on_disk(&self, node: NodeId, acknowledged: Time) -> Option<WriteCause> {
+        let explainer = self.explainer;
+        if !explainer.loses_only_unsynced_writes(node, acknowledged) {
+            return None;
+        }
+
+        let machine = &explainer.run.scenario.services[explainer.service(node)?].machine;
+        let store = explainer.owner(node);
+        Some(if machine.is_persistent { WriteCause::Unsynced(store) } else { WriteCause::VolatileDisk(store) })
     }
 
     /// Finds why a queue did not repeat a failed delivery: its worker had acknowledged the message, or a crash destroyed it.

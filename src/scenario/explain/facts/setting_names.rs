@@ -82,6 +82,7 @@ settings! {
     OutlierDetection = "outlier_detection",
     Partitions = "partitions",
     Period = "period",
+    Persistent = "persistent",
     Placement = "placement",
     Pool = "pool",
     PreVote = "pre_vote",

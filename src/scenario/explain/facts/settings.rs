@@ -470,6 +470,7 @@ impl Settings {
                 self.cause(Of(&node.group.owner.0), &[S::Durable, S::Replicas, S::Writes])
             }
             WriteCause::Unsynced(store) => self.cause(Of(&store.0), &[S::Sync]),
+            WriteCause::VolatileDisk(store) => self.cause(Of(&store.0), &[S::Persistent]),
             WriteCause::Late(_, obstacle) => self.of_obstacle(obstacle),
             WriteCause::KeyForgotten(service, _) => self.cause(Of(&service.0), &[S::Deduplicate, S::DeduplicateFor]),
             WriteCause::Doubled(duplication) => self.of_duplicates(&duplication.store),

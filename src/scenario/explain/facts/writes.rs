@@ -31,6 +31,8 @@ pub(crate) enum WriteCause {
         faults: Faults,
     },
     Unsynced(Owner),
+    /// The disk of the store keeps nothing in a crash.
+    VolatileDisk(Owner),
     /// The faults that restarted a primary whose disk lost the write.
     PrimaryRestarted(Faults),
     /// The first late write was a message that no worker had finished.

@@ -28,6 +28,7 @@ pub(super) fn sentences(cause: &WriteCause) -> Text {
             )
         }
         WriteCause::Unsynced(_) => text!("The write had not been synced to a disk yet."),
+        WriteCause::VolatileDisk(_) => text!("Its disk is not `persistent`, so it keeps nothing in a crash."),
         WriteCause::PrimaryRestarted(faults) => text!("The restart was due to {}.", faults),
         WriteCause::Queued => text!("The first of them was an unfinished message."),
         WriteCause::Late(writes, it) => obstacle(it, *writes),
