@@ -395,3 +395,31 @@ fn a_dip_within_the_warm_up_does_not_hide_the_rollout() {
     let report = output("run", "rollout-unready", &["--set", &faults, "--set", "/warm_up=\"12s\"", "--set", bound]);
     assert!(report.contains("a rollout took a replica out of service, and left 2 ready replicas"), "{report}");
 }
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_backlog_does_not_hide_jobs_that_never_finish() {
+    // Both designs are 800 jobs behind when the load ends. In the second, one job in fifty fails at each delivery.
+    let design = |rare: Json| {
+        let steps = json!([{ "wait": "100ms" }, { "by_endpoint": { "usual": [{ "call": "db" }], "rare": rare } }]);
+        let file = json!({
+            "version": 1, "title": "A backlog", "duration": "20s",
+            "services": {
+                "jobs": { "queue": { "visibility_timeout": "5s" } }, "db": { "single": {} },
+                "workers": { "handler": { "from": { "queue": "jobs", "at_once": 1 }, "steps": steps } },
+            },
+            "clients": {
+                "app": { "calls": "jobs", "arrivals": { "poisson": "50/s" }, "endpoints": { "usual": { "append": 49 }, "rare": { "append": 1 } } },
+            },
+            "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }] },
+        });
+        file.to_string()
+    };
+    let folder = Folder::new("hidden-late-writes")
+        .with("a.json", design(json!([{ "call": "db" }])))
+        .with("b.json", design(json!(["fail", { "call": "db" }])));
+
+    let price = |files: &str| on_one_line(&folder.run(&format!("compare {files} --price --seeds 0..6"), 0).stdout);
+    assert_says(&price("a.json b.json"), &["late writes of jobs 0 ->"]);
+    assert!(!price("b.json a.json").contains("late writes"));
+}

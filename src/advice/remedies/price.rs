@@ -174,7 +174,10 @@ impl PriceSheet {
                 Some(&(_, Quantity::Count(count))) => count,
                 _ => 0,
             };
-            self.count("unfinished_writes", subject, Concern::Work, late.max(backlog));
+            self.count("unfinished_writes", subject.clone(), Concern::Work, late.max(backlog));
+
+            // A large backlog on both sides must not hide a few writes that are never finished.
+            self.count("late_writes", subject, Concern::Work, late);
         }
 
         match (finding.traits.counted_as, finding.measured.map(|measured| measured.value)) {
@@ -217,6 +220,9 @@ impl Price {
 
         let figures: BTreeSet<_> = pairs.iter().flat_map(|[_, changed]| changed.figures.keys()).gather();
         let mut costs: Vec<_> = figures.into_iter().filter_map(|figure| cost(figure, pairs)).collect();
+        let backlogs = costs.iter().filter(|cost| cost.before.name == "unfinished_writes");
+        let with_backlog: Vec<_> = backlogs.map(|cost| cost.before.subject.clone()).collect();
+        costs.retain(|cost| cost.before.name != "late_writes" || !with_backlog.contains(&cost.before.subject));
         costs.arrange_by_key(|cost| (cost.concern, FigureSpec::all().position(|row| row.name == cost.before.name)));
 
         let [full_before, full_after] =
