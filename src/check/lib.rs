@@ -52,7 +52,7 @@ pub use durability::{lost_writes, lost_writes_at};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 pub use figures::{
     ColumnPlace, Concern, CountedBy, Figure, FigureExtent, FigureSpec, FigureSymptom, FigureUnit, MeasuredTime,
-    Quantity, ServedByPhase, ServedCounts, Subject, figures_of_part, load_figures, mean_latency_of,
+    Population, Quantity, ServedByPhase, ServedCounts, Subject, figures_of_part, load_figures, mean_latency_of,
     performance_figures, served_by_phase, service_figures,
 };
 pub use final_state::{LiveReplicas, Replica};

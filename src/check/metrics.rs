@@ -105,6 +105,10 @@ impl Metrics {
         &self.latencies
     }
 
+    pub(super) fn into_latencies(self) -> Latencies {
+        self.latencies
+    }
+
     /// The latencies that reports show.
     pub fn quantiles(&self) -> Quantiles {
         Quantiles {

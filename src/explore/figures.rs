@@ -1,12 +1,11 @@
 //! The estimate of each figure over many runs.
 
-use std::cell::OnceCell;
 use std::ops::Deref;
 
 use partita_check::FigureSpec;
 
 use super::quantiles::GroupedLatencies;
-use super::row::{Measure, Row, Unit, figure_columns, figure_name};
+use super::row::{Measure, Row, Unit, figure_columns, figure_name, part_name};
 use super::sample::{Sample, ShareObserver, mean_shares};
 use super::statistics::{Estimate, observations_for_width, student_quantile};
 
@@ -21,18 +20,14 @@ pub struct FigureMean {
     pub runs: u64,
     /// The number of runs without a value, for example because the measured period never ended.
     pub without: u64,
-    /// The mean over the runs that have a value, with its interval. For a latency quantile of all clients, it is the
-    /// quantile of the pooled runs. The value is infinite if it is infinite in some run. The interval is unbounded if
+    /// The mean over the runs that have a value, with its interval. For a figure that [is pooled](Self::is_pooled), it
+    /// is the quantile of all runs together. The value is infinite if it is infinite in some run. The interval is unbounded if
     /// the runs allow no estimate.
     pub mean: Estimate,
     /// The standard deviation of the runs' numbers; `None` with fewer than two.
     pub deviation: Option<f64>,
-}
-
-/// If a column is a quantile of latency that is estimated from the operations of all runs together, returns its share and whether unanswered operations count.
-pub fn pooled_quantile(column: &str) -> Option<(f64, bool)> {
-    let (thousandths, counts_unanswered) = FigureSpec::named(column.strip_suffix("_ns")?)?.pooled?;
-    Some((f64::from(thousandths) / 1e3, counts_unanswered))
+    /// Whether it is a quantile of the operations of all runs together.
+    pub is_pooled: bool,
 }
 
 /// Returns the estimate of each figure that some run measured, in column order.
@@ -64,13 +59,17 @@ pub fn figure_means(
     };
     let shares = mean_shares(columns.len(), &counts, confidence);
 
-    let latencies = OnceCell::new();
+    // The quantiles of a part are neighbours, so only the latest part is kept.
+    let mut latest = None;
     let figure = |column: &Column<'_>| {
         let Column { is_endless, place, .. } = *column;
         let (unit, sample) = (column.unit.or(is_endless.then_some(Unit::Time))?, &samples[place]);
         let mut spread = (sample.count > 1 && !is_endless).then(|| sample.deviation());
-        let mean = if let Some((share, counts_unanswered)) = column.of_all.and_then(|(_, it)| pooled_quantile(it)) {
-            let latencies = latencies.get_or_init(|| GroupedLatencies::of(rows.clone()));
+        let pooling = column.pooling();
+        let mean = if let Some(Pooling { part, share, counts_unanswered }) = pooling {
+            latest.take_if(|(known, _): &mut (Option<String>, _)| known.as_deref() != part);
+            let (_, latencies) =
+                latest.get_or_insert_with(|| (part.map(str::to_owned), GroupedLatencies::of(rows.clone(), part)));
             let quantile = latencies.quantile(share, counts_unanswered, confidence)?;
             let error = quantile.width() / 2.0 / student_quantile(1.0 - confidence, all as f64 - 1.0);
             spread = error.is_finite().then(|| error * libm::sqrt(all as f64));
@@ -84,9 +83,26 @@ pub fn figure_means(
             sample.mean_of_runs(confidence)?.within(0.0, if unit == Unit::Share { 1.0 } else { f64::MAX })
         };
         let (column, runs) = (column.name.to_owned(), sample.count);
-        Some(FigureMean { column, unit, runs, without: all - runs, mean, deviation: spread })
+        Some(FigureMean {
+            column,
+            unit,
+            runs,
+            without: all - runs,
+            mean,
+            deviation: spread,
+            is_pooled: pooling.is_some(),
+        })
     };
     columns.iter().filter_map(figure).collect()
+}
+
+/// A quantile that is estimated from the operations of all runs together.
+#[derive(Clone, Copy)]
+struct Pooling<'a> {
+    /// The part of the operations; `None` for all of them.
+    part: Option<&'a str>,
+    share: f64,
+    counts_unanswered: bool,
 }
 
 /// What holds for a column in all rows that have been surveyed. Other columns are given with their usual places.
@@ -99,6 +115,8 @@ struct Column<'a> {
     of_all: Option<(usize, &'a str)>,
     /// The figure of which this one is a share, if every row has it.
     whole: Option<(usize, &'a str)>,
+    /// The part of the operations of which it is a quantile, if each row with a value has the latencies of that part.
+    part: Option<&'a str>,
 }
 
 impl<'a> Column<'a> {
@@ -108,7 +126,16 @@ impl<'a> Column<'a> {
         let whole = name
             .rsplit_once('.')
             .and_then(|(subject, _)| find(&format!("{subject}.{}", FigureSpec::named(figure_name(name))?.share_of?)));
-        Self { name, place, unit: None, is_endless: false, of_all: name.rsplit('.').next().and_then(find), whole }
+        let part = FigureSpec::named(figure_name(name)).and_then(|figure| figure.pooled).map(|_| part_name(name));
+        Self {
+            name,
+            place,
+            unit: None,
+            is_endless: false,
+            of_all: name.rsplit('.').next().and_then(find),
+            whole,
+            part,
+        }
     }
 
     fn survey(&mut self, row: &Row) {
@@ -119,6 +146,15 @@ impl<'a> Column<'a> {
         self.is_endless |= measure == Measure::Never;
         self.of_all.take_if(|&mut (place, name)| row.measure_at(place, name) != measure);
         self.whole.take_if(|&mut (place, name)| row.measure_at(place, name).number().is_none());
+        self.part.take_if(|&mut part| measure != Measure::Nothing && row.latencies_of(Some(part)).is_none());
+    }
+
+    fn pooling(&self) -> Option<Pooling<'a>> {
+        let (thousandths, counts_unanswered) = FigureSpec::named(figure_name(self.name))?.pooled?;
+        let is_of_all =
+            self.of_all.is_some_and(|(_, name)| matches!(part_name(name), "latency" | "answered_latency"));
+        let pooling = Pooling { part: self.part, share: f64::from(thousandths) / 1e3, counts_unanswered };
+        (self.part.is_some() || is_of_all).then_some(pooling)
     }
 
     fn measure(&self, row: &Row) -> Measure {

@@ -49,4 +49,4 @@ pub use statistics::{Estimate, PairedCounts, batch_interval, observations_for_wi
 pub use summary::{FailureGroup, Summary, pooled};
 pub use sweep::{Discord, GridPoint, Shard, Sweep, SweepError};
 pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, ToleranceResult, Trial};
-pub use {figures::pooled_quantile, hunt::Hunt, pool::Pool, row::figure_name, shrink::IrrelevantPart};
+pub use {hunt::Hunt, pool::Pool, row::figure_name, shrink::IrrelevantPart};

@@ -34,15 +34,18 @@ pub(super) struct GroupedLatencies {
 }
 
 impl GroupedLatencies {
-    pub(super) fn of(rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone) -> Self {
+    /// Groups the latencies of a part of the operations, or else of all.
+    pub(super) fn of(rows: impl Iterator<Item = impl Deref<Target = Row>> + Clone, part: Option<&str>) -> Self {
         let mut pooled = Latencies::default();
-        rows.clone().for_each(|row| pooled.add_all(&row.latencies, 0));
+        rows.clone().for_each(|row| pooled.add_all(row.latencies_of(part).unwrap_or_default().0, 0));
         let values: Vec<u64> = pooled.counts().into_iter().map(|(value, _)| value).collect();
+
         let groups = rows.clone().count().min(MOST_GROUPS);
         let (mut cumulative, mut unanswered) = (vec![vec![0; values.len()]; groups], vec![0; groups]);
         for (group, row) in (0..groups).cycle().zip(rows) {
-            unanswered[group] += row.due().saturating_sub(row.answered);
-            for &(latency, count) in &row.latencies {
+            let (answered, others) = row.latencies_of(part).unwrap_or_default();
+            unanswered[group] += others;
+            for &(latency, count) in answered {
                 let place = values.partition_point(|&value| value < latency);
                 cumulative[group].get_mut(place).into_iter().for_each(|sum| *sum += count);
             }

@@ -6,7 +6,7 @@ use std::ops::Deref;
 use serde::{Deserialize, Serialize};
 
 use partita_check::finding::CheckTraits;
-use partita_check::{BILLION, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
+use partita_check::{BILLION, FigureSpec, FigureUnit, Population, Quantity, Subject, Verdict, may_be_one};
 use partita_kernel::Span;
 use partita_scenario::{Check, Covered, ReplicaColumn, Run};
 
@@ -53,6 +53,9 @@ pub struct Row {
     pub served: Option<WithinRun>,
     /// Latencies of answered operations.
     pub latencies: Counts,
+    /// The latencies of the parts of the operations that have quantiles of their own. Stored rows may lack them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub parts: Vec<PartLatencies>,
     /// The end of the warm-up, in nanoseconds. The figures leave out operations that were due before it; the series and the
     /// requests do not. `None` in stored rows that lack this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -72,6 +75,29 @@ pub struct Row {
     /// The series of the replicas. Only the rows of an exported sweep have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub replica_columns: Vec<ReplicaColumn>,
+}
+
+/// The latencies of one client, endpoint or kind of operation in one run.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct PartLatencies {
+    /// The start of the columns of its quantiles, such as `shoppers.during.latency`.
+    pub name: String,
+    /// The latencies of the answered operations.
+    pub answered: Counts,
+    /// The number of the other operations.
+    pub unanswered: u64,
+}
+
+impl PartLatencies {
+    fn new(population: &Population) -> Self {
+        let name = part_name(&column(population.figure, &population.subject)).to_owned();
+        Self { name, answered: counted(&population.answered), unanswered: population.unanswered }
+    }
+}
+
+/// Returns the column of a quantile without its rank and unit.
+pub(super) fn part_name(column: &str) -> &str {
+    column.rsplit_once("_p").map_or(column, |(name, _)| name)
 }
 
 /// The value of a figure in one run.
@@ -126,12 +152,12 @@ impl From<Quantity> for Measure {
 }
 
 /// The column of a figure: `latency_p99_ns`, `shoppers.during.availability`, `store.stale_reads`.
-fn column(figure: &Figure) -> String {
-    let unit = if FigureSpec::named(figure.name).is_some_and(|row| row.has_time_suffix) { "_ns" } else { "" };
-    match &figure.subject {
-        Subject::Run => format!("{}{unit}", figure.name),
-        Subject::Client(who) | Subject::Service(who) => format!("{who}.{}{unit}", figure.name),
-        Subject::ClientDuringFaults(who) => format!("{who}.during.{}{unit}", figure.name),
+fn column(name: &str, subject: &Subject) -> String {
+    let unit = if FigureSpec::named(name).is_some_and(|row| row.has_time_suffix) { "_ns" } else { "" };
+    match subject {
+        Subject::Run => format!("{name}{unit}"),
+        Subject::Client(who) | Subject::Service(who) => format!("{who}.{name}{unit}"),
+        Subject::ClientDuringFaults(who) => format!("{who}.during.{name}{unit}"),
     }
 }
 
@@ -276,13 +302,14 @@ impl Row {
             figures: run
                 .figures
                 .iter()
-                .map(|figure| (column(figure), figure.quantity.into()))
+                .map(|figure| (column(figure.name, &figure.subject), figure.quantity.into()))
                 .chain(not_judged)
                 .chain(mark(Self::STARVED, run.exposure.starved_runs > 0))
                 .collect(),
             latency,
             served,
             latencies: counted(metrics.latencies()),
+            parts: run.populations().iter().map(PartLatencies::new).collect(),
             warm_up_ns: detail.is_asked().then(|| warm_up(run)),
             series: detail.bucket_ns.map_or_else(Vec::new, |width| series(run, Span::from_nanos(width))),
             requests: if detail.requests { requests(run) } else { Vec::new() },
@@ -308,6 +335,13 @@ impl Row {
             Some((name, measure)) if name == column => *measure,
             _ => self.measure(column),
         }
+    }
+
+    /// Returns the latencies of the answered operations and the number of the others, for a part or else for all clients.
+    pub(super) fn latencies_of(&self, part: Option<&str>) -> Option<(&[(u64, u64)], u64)> {
+        let Some(name) = part else { return Some((&self.latencies, self.due().saturating_sub(self.answered))) };
+        let part = self.parts.iter().find(|part| part.name == name)?;
+        Some((&part.answered, part.unanswered))
     }
 
     /// The number in a column, with its unit. A plain number has the unit of a count.

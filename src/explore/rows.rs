@@ -152,6 +152,7 @@ impl Template {
     fn has_layout_of(&self, row: &Row) -> bool {
         let has_number = |(_, measure): &(String, Measure)| measure.number().is_some();
         self.row.figures.iter().map(has_number).eq(row.figures.iter().map(has_number))
+            && self.row.parts.len() == row.parts.len()
     }
 
     /// Sets the numbers of a row that has the texts of this template, and returns it.
@@ -262,6 +263,10 @@ fn visit_numbers(row: &mut Row, visit: &mut impl FnMut(&mut u64)) {
     row.warm_up_ns = has_warm_up.then_some(warm_up_ns);
 
     visit_counts(&mut row.latencies, visit);
+    for part in &mut row.parts {
+        visit(&mut part.unanswered);
+        visit_counts(&mut part.answered, visit);
+    }
     row.series.resize_with(visited(row.series.len(), visit), Default::default);
     for bucket in &mut row.series {
         visit(&mut bucket.invoked);

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use partita_check::{Class, Verdict, by_number};
-use partita_explore::{Estimate, FigureMean, Summary, figure_name, pooled_quantile};
+use partita_explore::{Estimate, FigureMean, Summary, figure_name};
 
 use super::dimensions::VariedColumns;
 use super::many::{PointSummary, SummarySubject, estimate};
@@ -24,15 +24,9 @@ pub(super) fn estimated(figure: &FigureMean) -> String {
     }
 }
 
-/// Returns whether a figure is a quantile of the operations of all runs together.
-fn is_pooled(figure: &FigureMean, all: &[FigureMean]) -> bool {
-    let of_all = figure.column.rsplit('.').next().filter(|column| pooled_quantile(column).is_some());
-    all.iter().any(|other| Some(other.column.as_str()) == of_all && other.mean == figure.mean)
-}
-
 /// Returns a note on why a figure has no interval, or on the limits of its interval.
-pub(super) fn caveat(figure: &FigureMean, all: &[FigureMean]) -> Option<&'static str> {
-    let (is_pooled, name) = (is_pooled(figure, all), figure_name(&figure.column));
+pub(super) fn caveat(figure: &FigureMean) -> Option<&'static str> {
+    let (is_pooled, name) = (figure.is_pooled, figure_name(&figure.column));
     let is_quantile = name.rsplit_once("_p").is_some_and(|(_, digits)| digits.parse::<u32>().is_ok());
     match (figure.mean.value.is_infinite(), figure.mean.low.is_finite()) {
         (true, _) if is_pooled => Some("too many operations had no answer"),
@@ -50,8 +44,8 @@ pub(super) fn caveat(figure: &FigureMean, all: &[FigureMean]) -> Option<&'static
 }
 
 /// Returns the number of runs that a mean leaves out, because they have no value.
-pub(super) fn runs_left_out(figure: &FigureMean, all: &[FigureMean]) -> u64 {
-    if figure.mean.value.is_finite() && !is_pooled(figure, all) { figure.without } else { 0 }
+pub(super) fn runs_left_out(figure: &FigureMean) -> u64 {
+    if figure.mean.value.is_finite() && !figure.is_pooled { figure.without } else { 0 }
 }
 
 /// Returns the number of inconclusive runs at a point. An estimate includes those that have a value, even if a fault has missed in them.
@@ -73,8 +67,7 @@ pub(super) fn note(figure: &FigureMean, summary: &Summary) -> Option<String> {
     let crashed = crashed_runs(summary);
     let of_crashes = (crashed > 0).then(|| format!("{crashed} of the {} runs crashed", summary.runs));
 
-    let notes: Vec<_> =
-        caveat(figure, &summary.figures).map(str::to_owned).into_iter().chain(of_runs).chain(of_crashes).collect();
+    let notes: Vec<_> = caveat(figure).map(str::to_owned).into_iter().chain(of_runs).chain(of_crashes).collect();
     (!notes.is_empty()).then(|| notes.join("; "))
 }
 
@@ -100,22 +93,17 @@ pub(super) fn unsteady(figures: &[FigureMean]) -> Option<String> {
 }
 
 /// Writes the `listed` estimates among the `figures` of a point, if there are any.
-pub(super) fn write_means(
-    text: &mut String,
-    subject: SummarySubject<'_>,
-    listed: &[&FigureMean],
-    figures: &[FigureMean],
-) {
+pub(super) fn write_means(text: &mut String, subject: SummarySubject<'_>, listed: &[&FigureMean]) {
     let Some(width) = listed.iter().map(|figure| columns(&figure.column)).max() else { return };
 
     let _ = writeln!(text, "  mean per run, or quantile of all runs together, with its interval");
     for figure @ FigureMean { column, runs, without, .. } in listed {
-        let without = if runs_left_out(figure, figures) > 0 {
+        let without = if runs_left_out(figure) > 0 {
             format!(", of {runs} runs; {without} {} no value", by_number(*without, "has", "have"))
         } else {
             String::new()
         };
-        let caveat = caveat(figure, figures).map_or_else(String::new, |caveat| format!("; {caveat}"));
+        let caveat = caveat(figure).map_or_else(String::new, |caveat| format!("; {caveat}"));
         let _ = writeln!(text, "    {}  {}{without}{caveat}", left_aligned(column, width), estimated(figure));
     }
     let _ = writeln!(text, "    confidence of each interval: {}%", subject.confidence * 1e2);

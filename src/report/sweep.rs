@@ -50,7 +50,7 @@ pub fn sweep_text(
         let listed = summary.figures.iter().filter(|it| {
             subject.tells_figures || plotted.contains(&it.column) || figure_name(&it.column) == "completion_time"
         });
-        means::write_means(&mut text, subject, &listed.collect::<Vec<_>>(), &summary.figures);
+        means::write_means(&mut text, subject, &listed.collect::<Vec<_>>());
         for group in &summary.failures {
             failure(&mut text, subject, values, group);
         }
@@ -71,7 +71,7 @@ pub(super) fn throughput(summary: &Summary) -> Vec<String> {
 
 /// Returns a line for the mean latency, and one for each quantile. Quantiles that never ended are also given for the answered operations.
 pub(super) fn latency(summary: &Summary) -> Vec<String> {
-    let said = |figure: &FigureMean| match means::caveat(figure, &summary.figures) {
+    let said = |figure: &FigureMean| match means::caveat(figure) {
         Some(caveat) if figure.mean.value.is_finite() => format!("{}; {caveat}", means::estimated(figure)),
         _ => means::estimated(figure),
     };

@@ -443,6 +443,7 @@ fn conclude(
         .or(finished.aftermath.ended_early)
         .filter(|end| *end == End::Cancelled);
     let (trace, messages) = finished.simulation.into_trace();
+    let (figures, populations) = finished.figures.into_inner().unwrap_or_default();
 
     Run {
         seed: finished.seed,
@@ -455,7 +456,8 @@ fn conclude(
         unavailable_by_design: finished.unavailable_by_design.into_inner().unwrap_or_default(),
         windows: finished.reported_windows,
         metrics: finished.metrics,
-        figures: requested_figures.or(finished.figures.into_inner()).unwrap_or_default(),
+        figures: requested_figures.unwrap_or(figures),
+        populations,
         only_figures: needs.only_figures,
         faults: finished.faults,
         census,

@@ -267,3 +267,28 @@ fn a_fault_from_the_first_instant_leaves_no_gap_in_the_coverage() {
     let report = delayed("first-instant").run("sweep s.json --seeds 0..1", 0).stdout;
     assert!(!report.contains("latency of api serving"), "{report}");
 }
+
+#[test]
+fn the_quantiles_of_a_client_and_of_a_kind_are_those_of_all_runs_together() {
+    // The largest of a run's 20 latencies is on average at their 95th percentile, so a mean of the runs' p99 would be a fifth too low.
+    let client = |kind: &str| json!({ "calls": "api", "arrivals": { "constant": "10/s" }, "operations": { kind: 1 }, "timeout": "1m" });
+    let folder = folder(
+        "pooled-parts",
+        &json!({
+            "services": { "api": { "handler": { "steps": [{ "wait": { "exponential": { "mean": "50ms" } } }] } } },
+            "clients": { "reader": client("read"), "writer": client("write") },
+        }),
+    );
+    folder.run("sweep s.json --seeds 0..47 --requests --out o", 0);
+
+    let (requests, figures) = (table(&folder, "o/requests.csv"), table(&folder, "o/figures.csv"));
+    for (figure, client) in [("reader.latency_p99_ns", "reader"), ("write_latency_p99_ns", "writer")] {
+        let own = requests.iter().filter(|request| request["client"] == client);
+        let mut latencies: Vec<u64> = own.map(|request| request["latency_ns"].parse().unwrap()).collect();
+        latencies.sort_unstable();
+        let expected = latencies[(latencies.len() * 99).div_ceil(100) - 1] as f64;
+
+        let estimate: f64 = figures.iter().find(|row| row["figure"] == figure).unwrap()["mean"].parse().unwrap();
+        assert!((estimate / expected - 1.0).abs() < 0.002, "{figure}: {estimate} against {expected}");
+    }
+}

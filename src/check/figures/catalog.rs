@@ -195,8 +195,12 @@ macro_rules! latency_rows {
     ($($kind:literal),*) => {
         &[$(($kind, [
             row(concat!($kind, "_latency_mean"), Time, AllClients, Load, End).showing(Symptom::LateAnswers(Some($kind))),
-            row(concat!($kind, "_latency_p50"), Time, AllClients, Load, End).showing(Symptom::LateAnswers(Some($kind))),
-            row(concat!($kind, "_latency_p99"), Time, AllClients, Load, End).showing(Symptom::LateAnswers(Some($kind))),
+            row(concat!($kind, "_latency_p50"), Time, AllClients, Load, End)
+                .pooled_over_answered(500)
+                .showing(Symptom::LateAnswers(Some($kind))),
+            row(concat!($kind, "_latency_p99"), Time, AllClients, Load, End)
+                .pooled_over_answered(990)
+                .showing(Symptom::LateAnswers(Some($kind))),
         ])),*]
     };
 }

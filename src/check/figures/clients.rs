@@ -3,7 +3,7 @@
 use partita_kernel::{Span, Time};
 use partita_load::{Counted, FoldedGroup, History};
 
-use super::{Figure, Quantity, Subject};
+use super::{Figure, Population, Quantity, Subject};
 use crate::metrics::{Metrics, Quantiles};
 use crate::window::{Phase, Windows};
 
@@ -28,13 +28,14 @@ fn overdue_in(overdue: &[Overdue], windows: &Windows, phase: Phase, client: Opti
 
 /// Returns the outcome, availability and latency figures for all clients together, whose `metrics` are given, and for each of the
 /// first `clients`. `unavailable_by_design` marks the operations of the history that could not have been served. Availability and
-/// latency count the `overdue` operations as unanswered.
+/// latency count the `overdue` operations as unanswered. `populations` gets the latencies of each subject that is not the whole run.
 pub fn load_figures(
     metrics: &Metrics,
     (history, folded): (&History, &[FoldedGroup]),
     windows: &Windows,
     clients: usize,
     (unavailable_by_design, overdue): (&[bool], &[Overdue]),
+    populations: &mut Vec<Population>,
 ) -> Vec<Figure> {
     let measured = |index: usize| windows.contains(Phase::Always, history.operations[index].intended);
     let by_design = unavailable_by_design.iter().enumerate().filter(|&(index, &is)| is && measured(index)).count();
@@ -62,18 +63,14 @@ pub fn load_figures(
             None => Metrics::in_phase(Counted::all(history, folded), windows, phase),
         };
         let overdue = |phase| overdue_in(overdue, windows, phase, Some(index));
-        let own = (history.clients.len() > 1).then(|| of(Phase::Always));
-        figures.extend(served(
-            &Subject::Client(name.clone()),
-            own.as_ref().unwrap_or(metrics),
-            overdue(Phase::Always),
-        ));
+        let subject = Subject::Client(name.clone());
+        figures.extend(match history.clients.len() {
+            1 => served(&subject, metrics, overdue(Phase::Always)),
+            _ => served_part(subject, of(Phase::Always), overdue(Phase::Always), populations),
+        });
         if has_faults {
-            figures.extend(served(
-                &Subject::ClientDuringFaults(name.clone()),
-                &of(Phase::During),
-                overdue(Phase::During),
-            ));
+            let subject = Subject::ClientDuringFaults(name.clone());
+            figures.extend(served_part(subject, of(Phase::During), overdue(Phase::During), populations));
         }
     }
     figures
@@ -149,19 +146,26 @@ pub fn figures_of_part(
     operations: &[Counted<'_>],
     windows: &Windows,
     overdue: &[Overdue],
+    populations: &mut Vec<Population>,
 ) -> Vec<Figure> {
     let of = |phase| Metrics::in_phase(operations.iter().copied(), windows, phase);
     let (subject, always) = (Subject::Client(name.to_owned()), of(Phase::Always));
     let mut figures =
         vec![Figure { name: "operations", subject: subject.clone(), quantity: Quantity::Count(always.invoked) }];
-    figures.extend(served(&subject, &always, overdue_in(overdue, windows, Phase::Always, None)));
+    figures.extend(served_part(subject, always, overdue_in(overdue, windows, Phase::Always, None), populations));
     if !windows.of(Phase::During).is_empty() {
-        figures.extend(served(
-            &Subject::ClientDuringFaults(name.to_owned()),
-            &of(Phase::During),
-            overdue_in(overdue, windows, Phase::During, None),
-        ));
+        let subject = Subject::ClientDuringFaults(name.to_owned());
+        let overdue = overdue_in(overdue, windows, Phase::During, None);
+        figures.extend(served_part(subject, of(Phase::During), overdue, populations));
     }
+    figures
+}
+
+/// As [`served`], and adds the latencies to `populations`.
+fn served_part(subject: Subject, metrics: Metrics, overdue: usize, populations: &mut Vec<Population>) -> [Figure; 6] {
+    let figures = served(&subject, &metrics, overdue);
+    let unanswered = metrics.invoked - metrics.answered() + overdue as u64;
+    populations.push(Population { figure: "latency_p50", subject, answered: metrics.into_latencies(), unanswered });
     figures
 }
 
@@ -207,7 +211,14 @@ mod tests {
         let windows =
             Windows::new(second(1), second(20), &[Interval { start: second(10), end: second(15) }], Span::ZERO);
         let metrics = Metrics::of(&history, &windows, Phase::Always);
-        let figures = load_figures(&metrics, (&history, &[]), &windows, 2, (&[false, false, true, false, true], &[]));
+        let figures = load_figures(
+            &metrics,
+            (&history, &[]),
+            &windows,
+            2,
+            (&[false, false, true, false, true], &[]),
+            &mut Vec::new(),
+        );
         let (s, t) = ("s".to_owned(), "t".to_owned());
         let half = Quantity::Share(BILLION / 2);
         let expected = [
@@ -229,8 +240,14 @@ mod tests {
         );
 
         let empty = History::default();
-        let nothing =
-            load_figures(&Metrics::of(&empty, &windows, Phase::Always), (&empty, &[]), &windows, 0, (&[], &[]));
+        let nothing = load_figures(
+            &Metrics::of(&empty, &windows, Phase::Always),
+            (&empty, &[]),
+            &windows,
+            0,
+            (&[], &[]),
+            &mut Vec::new(),
+        );
         assert_eq!(lines(&nothing, "latency_p99"), [(Subject::Run, Quantity::Nothing)]);
     }
 }

@@ -10,6 +10,7 @@ mod performance;
 mod spec;
 
 use partita_kernel::Span;
+use partita_load::Latencies;
 
 pub use clients::{ServedByPhase, ServedCounts, figures_of_part, load_figures, served_by_phase};
 pub use data::service_figures;
@@ -33,6 +34,16 @@ impl Figure {
     pub fn is_time(&self) -> bool {
         FigureSpec::unit_of(self.name) == Some(FigureUnit::Time)
     }
+}
+
+/// The latencies of a part of the operations, from which its quantiles come. A sweep pools them over its runs.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Population {
+    /// The name of any of its quantiles, such as `read_latency_p50`.
+    pub figure: &'static str,
+    pub subject: Subject,
+    pub answered: Latencies,
+    pub unanswered: u64,
 }
 
 /// The clients or the service that a figure is about.

@@ -6,7 +6,7 @@ use partita_kernel::{Span, Time};
 use partita_load::{Counted, FoldedGroup, History, Latencies, LatencyCounter, Operation};
 
 use super::catalog::LATENCIES_BY_KIND;
-use super::{Figure, Quantity, Subject};
+use super::{Figure, Population, Quantity, Subject};
 use crate::metrics::{BILLION, Metrics, share_of};
 use crate::staleness::Freshness;
 use crate::window::{Interval, Phase, Windows};
@@ -82,11 +82,13 @@ impl MeasuredTime {
     }
 }
 
-/// Returns the figures of the clients' operations. `metrics` are those of all of them after the warm-up.
+/// Returns the figures of the clients' operations. `metrics` are those of all of them after the warm-up. `populations` gets the latencies
+/// of each kind of operation.
 pub fn performance_figures(
     metrics: &Metrics,
     (history, folded): (&History, &[FoldedGroup]),
     windows: &Windows,
+    populations: &mut Vec<Population>,
 ) -> Vec<Figure> {
     let Some(window) = MeasuredTime::of(windows) else { return Vec::new() };
     let answered = Counted::all(history, folded).filter(|operation| operation.outcome.is_answered());
@@ -123,6 +125,7 @@ pub fn performance_figures(
         let Some(latencies) = by_kind.remove(kind).map(LatencyCounter::finish) else { continue };
         let mean = time(latencies.mean());
         quantities.extend([(of_mean, mean), (p50, quantile(&latencies, 500)), (p99, quantile(&latencies, 990))]);
+        populations.push(Population { figure: p50, subject: Subject::Run, answered: latencies, unanswered: 0 });
     }
     quantities.into_iter().map(|(name, quantity)| Figure { name, subject: Subject::Run, quantity }).collect()
 }
@@ -172,7 +175,12 @@ mod tests {
         let history = history("1 w1 ok 0 3\n2 r ok1 4 5\n3 r info 5 6\n4 w2 ok 6 9\n5 r ok2 10 15");
         let at = |seconds| Time::ZERO + Span::from_secs(seconds);
         let windows = Windows::new(at(2), at(12), &[], Span::ZERO);
-        let figures = performance_figures(&Metrics::of(&history, &windows, Phase::Always), (&history, &[]), &windows);
+        let figures = performance_figures(
+            &Metrics::of(&history, &windows, Phase::Always),
+            (&history, &[]),
+            &windows,
+            &mut Vec::new(),
+        );
         let of = |name: &str| figures.iter().find(|figure| figure.name == name).expect("a figure").quantity;
         assert_eq!(of(THROUGHPUT), Quantity::Share(3 * BILLION / 10));
         assert_eq!([MEAN, "answered_latency_p50", "answered_latency_p99"].map(of), [3, 3, 5].map(seconds));
@@ -186,7 +194,12 @@ mod tests {
     fn throughput_counts_one_end_of_its_window() {
         let history = history("1 w1 ok 0 2\n1 w2 ok 2 4\n1 w3 ok 4 6");
         let windows = Windows::new(Time::ZERO + Span::from_secs(2), Time::ZERO + Span::from_secs(6), &[], Span::ZERO);
-        let figures = performance_figures(&Metrics::of(&history, &windows, Phase::Always), (&history, &[]), &windows);
+        let figures = performance_figures(
+            &Metrics::of(&history, &windows, Phase::Always),
+            (&history, &[]),
+            &windows,
+            &mut Vec::new(),
+        );
         assert_eq!((figures[0].name, figures[0].quantity), (THROUGHPUT, Quantity::Share(BILLION / 2)));
     }
 

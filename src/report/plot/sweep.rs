@@ -134,8 +134,7 @@ impl Study<'_> {
             InconclusiveRuns::Included,
         )?;
 
-        let left_out =
-            |point: &PointSummary| Some(runs_left_out(figure(&point.summary, column)?, &point.summary.figures));
+        let left_out = |point: &PointSummary| Some(runs_left_out(figure(&point.summary, column)?));
         let most = self.points.iter().filter_map(left_out).max().unwrap_or(0);
         if let (Content::Chart(chart), 1..) = (&mut plot.content, most) {
             chart.notes.push(format!("A point leaves out up to {} without a value.", counted(most, "run")));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use partita_check::finding::Finding;
-use partita_check::{Figure, Metrics, Phase, Quantity, Subject, Traffic, Verdict, Windows};
+use partita_check::{Figure, Metrics, Phase, Population, Quantity, Subject, Traffic, Verdict, Windows};
 use partita_fault::{FaultReport, Stage};
 use partita_host::{
     Census, End, Exchange, FutileSegment, NodeId, Point, Remark, ReplicaLoad, SentMessage, SpanTrees, TracedPayload,
@@ -54,6 +54,7 @@ pub struct Run {
     pub metrics: Metrics,
     /// Every named measurement, whatever the hypothesis asks.
     pub figures: Vec<Figure>,
+    pub(crate) populations: Vec<Population>,
     /// The names of the [only figures](crate::Needs::only_figures) that the run has, if it lacks the others and `unavailable_by_design`.
     pub(crate) only_figures: Option<&'static [&'static str]>,
     /// The report on each fault.
@@ -214,6 +215,12 @@ impl Run {
 
 #[doc(hidden)]
 impl Run {
+    /// Returns the latencies behind the quantiles of clients, endpoints, phases and kinds of operation.
+    #[must_use]
+    pub fn populations(&self) -> &[Population] {
+        &self.populations
+    }
+
     /// Returns a figure; `None` if its subject has none of that name.
     ///
     /// # Panics

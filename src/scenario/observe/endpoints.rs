@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Figure, Windows, figures_of_part};
+use partita_check::{Figure, Population, Windows, figures_of_part};
 use partita_host::{EndpointId, Headers, Request, Simulation};
 use partita_kernel::Gather;
 use partita_load::{History, Operation, Recording, UnstartedOperation};
@@ -13,7 +13,12 @@ use crate::observe::load::{Named, is_operation};
 use crate::observe::{demand, hops};
 
 /// Returns the figures of each endpoint of each client. Their subject is a client named `client/endpoint`.
-pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Windows) -> Vec<Figure> {
+pub(crate) fn figures(
+    scenario: &Scenario,
+    recording: &Recording,
+    windows: &Windows,
+    populations: &mut Vec<Population>,
+) -> Vec<Figure> {
     let mut figures = Vec::new();
     for (index, client) in (0..).zip(&scenario.clients) {
         // Sort by name, because a script lists its endpoints in the order of their first use.
@@ -31,7 +36,8 @@ pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Wind
         }
         for endpoint in endpoints {
             let (operations, overdue) = parts.remove(&Some(EndpointId::new(endpoint))).unwrap_or_default();
-            figures.extend(figures_of_part(&format!("{}/{endpoint}", client.name), &operations, windows, &overdue));
+            let name = format!("{}/{endpoint}", client.name);
+            figures.extend(figures_of_part(&name, &operations, windows, &overdue, populations));
         }
     }
     figures

@@ -1,6 +1,8 @@
 //! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
-use partita_check::{Figure, FigureSpec, Phase, Quantity, load_figures, mean_latency_of, performance_figures};
+use partita_check::{
+    Figure, FigureSpec, Phase, Population, Quantity, load_figures, mean_latency_of, performance_figures,
+};
 use partita_host::WAITING_SHARE;
 use partita_kernel::Arrange;
 
@@ -14,7 +16,7 @@ impl FinishedRun<'_> {
     /// Returns all figures, which are computed on first use. They share the evidence with the checks, since it caches the histories of
     /// the services.
     pub(crate) fn figures(&self, services: &[ServiceEvidence<'_>]) -> &[Figure] {
-        self.figures.get_or_init(|| self.all_figures(services))
+        &self.figures.get_or_init(|| self.all_figures(services)).0
     }
 
     /// Returns the figures with these names. The counts of the host take no pass over the histories of the services.
@@ -39,19 +41,29 @@ impl FinishedRun<'_> {
         figures
     }
 
-    /// Computes all figures. Their order is the column order of a sweep, so a new source of figures must be added last.
-    fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
+    /// Computes all figures, and the latencies behind their quantiles. Their order is the column order of a sweep, so a new source of
+    /// figures must be added last.
+    fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> (Vec<Figure>, Vec<Population>) {
         let Self { scenario, simulation, recording, reported_windows: windows, metrics, .. } = self;
         let history = (self.history(), &recording.folded().groups[..]);
         let now = simulation.now();
         let by_design = self
             .unavailable_by_design
             .get_or_init(|| self.reach.unavailable_by_design(scenario, recording, self.ending.sealed.at));
-        let mut figures = load_figures(metrics, history, windows, scenario.clients.len(), (by_design, &self.overdue));
+
+        let mut populations = Vec::new();
+        let mut figures = load_figures(
+            metrics,
+            history,
+            windows,
+            scenario.clients.len(),
+            (by_design, &self.overdue),
+            &mut populations,
+        );
         let (waiting_shares, of_host): (Vec<_>, _) =
             self.figures_of_host().into_iter().partition(|figure| figure.name == WAITING_SHARE);
         figures.extend(of_host);
-        figures.extend(endpoints::figures(scenario, recording, windows));
+        figures.extend(endpoints::figures(scenario, recording, windows, &mut populations));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
             figures.extend(service.figures(|replicas, agree| match &self.settling {
@@ -66,7 +78,7 @@ impl FinishedRun<'_> {
         }
         figures.extend(batches::figures(&self.batches));
         let of_jobs = batches::windows_of_load(scenario, &self.batches);
-        figures.extend(performance_figures(metrics, history, of_jobs.as_ref().unwrap_or(windows)));
+        figures.extend(performance_figures(metrics, history, of_jobs.as_ref().unwrap_or(windows), &mut populations));
 
         // Later figures come last, so that the earlier columns of tables keep their places.
         let elections = elections::Elections::of(scenario, self.worked_simulation());
@@ -85,6 +97,6 @@ impl FinishedRun<'_> {
         for (index, client) in (0..).zip(&scenario.clients) {
             figures.push(mean_latency_of(&client.name, recording.counted_of(index), windows));
         }
-        figures
+        (figures, populations)
     }
 }

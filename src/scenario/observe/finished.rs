@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-use partita_check::{Figure, Interval, Metrics, Phase, Recovery, Windows};
+use partita_check::{Figure, Interval, Metrics, Phase, Population, Recovery, Windows};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, Footprint, MisuseLog, NodeId, NodeSet, Simulation, SpanTrees};
 use partita_kernel::{Span, Time};
@@ -96,7 +96,7 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) guards: Vec<GuardUse>,
     pub(crate) batches: Vec<BatchProgress<'a>>,
     /// Empty until [`Self::figures`] is called.
-    pub(crate) figures: OnceCell<Vec<Figure>>,
+    pub(crate) figures: OnceCell<(Vec<Figure>, Vec<Population>)>,
 }
 
 impl<'a> FinishedRun<'a> {
