@@ -7,7 +7,6 @@
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
-#[path = "../engine/loops.rs"]
 mod loops;
 mod messages;
 mod services;
