@@ -1,7 +1,7 @@
 //! Grow-only objects: append logs and sets.
 
 use super::linearizable::grown;
-use super::model::{Decision, Model, StateEffect, TypedDecision};
+use super::model::{Model, StateEffect, TypedDecision};
 use super::writes::InferredKind;
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
@@ -43,10 +43,6 @@ impl Model for AppendLog {
         size(state)
     }
 
-    fn decide(&self, history: &History, operations: &[usize]) -> Decision {
-        self.decide_typed(history, operations).printed()
-    }
-
     fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
         grown::decide(history, InferredKind::Log, operations)
     }
@@ -86,10 +82,6 @@ impl Model for GrowOnlySet {
 
     fn size(&self, state: &Value) -> u64 {
         size(state)
-    }
-
-    fn decide(&self, history: &History, operations: &[usize]) -> Decision {
-        self.decide_typed(history, operations).printed()
     }
 
     fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {

@@ -48,7 +48,7 @@ pub trait Model {
         Decision::Search
     }
 
-    /// [`Model::decide`] with a typed sentence, which the built-in models provide.
+    /// [`Model::decide`] with a typed sentence, which the built-in models provide instead. The checkers call only this.
     #[doc(hidden)]
     fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
         match self.decide(history, operations) {
@@ -92,7 +92,7 @@ pub enum Decision {
 }
 
 /// A [`Decision`] whose sentence is still typed.
-#[derive(PartialEq, Eq)]
+#[derive(PartialEq, Eq, Debug)]
 pub enum TypedDecision {
     Linearizable,
     Refuted(Contradiction),
@@ -100,7 +100,7 @@ pub enum TypedDecision {
 }
 
 /// Operations that contradict each other.
-#[derive(PartialEq, Eq)]
+#[derive(PartialEq, Eq, Debug)]
 pub struct Contradiction {
     /// The kind of violation.
     pub(crate) anomaly: &'static str,
@@ -115,18 +115,6 @@ impl Contradiction {
         core.sort_unstable();
         core.dedup();
         Self { anomaly, core, sentence }
-    }
-}
-
-impl TypedDecision {
-    pub(crate) fn printed(self) -> Decision {
-        match self {
-            Self::Linearizable => Decision::Linearizable,
-            Self::Refuted(Contradiction { anomaly, core, sentence }) => {
-                Decision::Refuted { anomaly, core, sentence: sentence.to_string() }
-            }
-            Self::Search => Decision::Search,
-        }
     }
 }
 

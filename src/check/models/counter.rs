@@ -1,7 +1,7 @@
 //! A counter.
 
 use crate::contracts::{OutOfBounds, counter_bounds, first_impossible_sum};
-use crate::model::{Contradiction, Decision, Model, StateEffect, TypedDecision};
+use crate::model::{Contradiction, Model, StateEffect, TypedDecision};
 use partita_host::{Request, Value};
 use partita_load::{History, Operation, Outcome};
 
@@ -50,10 +50,6 @@ impl Model for Counter {
             (Request::Add { .. }, Some(Outcome::Ok(Value::Nil)) | None) => StateEffect::Other,
             _ => StateEffect::Never,
         }
-    }
-
-    fn decide(&self, history: &History, operations: &[usize]) -> Decision {
-        self.decide_typed(history, operations).printed()
     }
 
     /// Tries the bounds first, because a search needs exponential time to refute concurrent additions of different amounts.

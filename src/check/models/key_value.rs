@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::anomaly::{ABORTED_READ, GARBAGE_READ};
 use crate::finding::text;
-use crate::model::{Contradiction, Decision, Model, StateEffect, TypedDecision};
+use crate::model::{Contradiction, Model, StateEffect, TypedDecision};
 use crate::precedence::objects;
 use crate::sentence::clause;
 use partita_host::{Key, Request, Value};
@@ -123,10 +123,6 @@ impl Model for KeyValue {
     }
 
     /// Refutes a read of an impossible text at once. Everything else needs a search.
-    fn decide(&self, history: &History, operations: &[usize]) -> Decision {
-        self.decide_typed(history, operations).printed()
-    }
-
     fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
         let strange = operations.iter().find_map(|&index| {
             let operation = &history.operations[index];

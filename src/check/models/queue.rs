@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use crate::model::{Decision, Model, StateEffect, TypedDecision};
+use crate::model::{Model, StateEffect, TypedDecision};
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 
@@ -60,10 +60,6 @@ impl Model for QueueModel {
 
     fn size(&self, state: &Queued) -> u64 {
         state.0.len() as u64
-    }
-
-    fn decide(&self, history: &History, operations: &[usize]) -> Decision {
-        self.decide_typed(history, operations).printed()
     }
 
     fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {

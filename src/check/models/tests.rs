@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 
 use super::*;
-use crate::model::{Decision, Model};
+use crate::model::{Contradiction, Model, TypedDecision};
 use crate::testing::{brute_force, cases, history, is_judged_as_by_brute_force, performed};
 use crate::{Budget, Linearizability, Refutation, Register, linearizable, queue_contract};
 use partita_host::{Key, Request, Value};
@@ -202,21 +202,21 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
     };
     let mut history = History { clients: vec!["s".into()], operations: (0..20_000).flat_map(both).collect() };
     let all: Vec<usize> = (0..history.operations.len()).collect();
-    assert_eq!(QueueModel.decide(&history, &all), Decision::Linearizable);
+    assert_eq!(QueueModel.decide_typed(&history, &all), TypedDecision::Linearizable);
     // One dequeue in fifty has an unknown outcome, and still no search is needed.
     let mut unknown = history.clone();
     for operation in unknown.operations.iter_mut().filter(|o| o.session == 1 && o.number % 50 == 7) {
         operation.session = 1_000 + operation.number;
         operation.outcome = Outcome::Info("timeout".into());
     }
-    assert_eq!(QueueModel.decide(&unknown, &all), Decision::Linearizable);
+    assert_eq!(QueueModel.decide_typed(&unknown, &all), TypedDecision::Linearizable);
     let is_unknown = |o: &&mut Operation| matches!(o.outcome, Outcome::Info(_));
     let last = unknown.operations.iter_mut().rev().find(is_unknown).expect("some are unknown");
     let (last, next) = (2 * last.number as usize, 2 * last.number as usize + 3);
     unknown.operations[last + 1].outcome = Outcome::Fail("refused".into());
-    match QueueModel.decide(&unknown, &all) {
+    match QueueModel.decide_typed(&unknown, &all) {
         // The first 400 elements have no known dequeue, and only 399 dequeues could have removed one.
-        Decision::Refuted { core, sentence, .. } => {
+        TypedDecision::Refuted(Contradiction { core, sentence, .. }) => {
             assert_eq!(core.len(), 2 + 400 + 399, "{sentence}");
             assert!(core.contains(&last) && core.contains(&next), "{sentence}");
         }
@@ -225,8 +225,10 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
     let answers = [20_001, 20_005].map(|index| history.operations[index].outcome.clone());
     history.operations[20_001].outcome = answers[1].clone();
     history.operations[20_005].outcome = answers[0].clone();
-    match QueueModel.decide(&history, &all) {
-        Decision::Refuted { core, sentence, .. } => assert_eq!(core, [20_001, 20_004], "{sentence}"),
+    match QueueModel.decide_typed(&history, &all) {
+        TypedDecision::Refuted(Contradiction { core, sentence, .. }) => {
+            assert_eq!(core, [20_001, 20_004], "{sentence}")
+        }
         decision => panic!("{decision:?}"),
     }
 }
@@ -234,9 +236,9 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
 #[test]
 fn a_queue_tells_how_it_went_wrong() {
     let check = |text: &str, expected: &str| match QueueModel
-        .decide(&history(text), &[0, 1, 2, 3, 4][..text.lines().count()])
+        .decide_typed(&history(text), &[0, 1, 2, 3, 4][..text.lines().count()])
     {
-        Decision::Refuted { sentence, .. } => assert_eq!(sentence, expected),
+        TypedDecision::Refuted(Contradiction { sentence, .. }) => assert_eq!(sentence.to_string(), expected),
         decision => panic!("{decision:?}"),
     };
     check("1 d ok1 0 1", "s-0 dequeue from k0 -> 1 (0s, acknowledged at 1s), but 1 was never enqueued.");
@@ -411,15 +413,15 @@ proptest! {
         }
         let operations: Vec<usize> = (0..history.operations.len()).collect();
         let expected = brute_force(&QueueModel, &history);
-        match QueueModel.decide(&history, &operations) {
-            Decision::Linearizable => prop_assert!(expected),
-            Decision::Refuted { core, .. } => {
+        match QueueModel.decide_typed(&history, &operations) {
+            TypedDecision::Linearizable => prop_assert!(expected),
+            TypedDecision::Refuted(Contradiction { core, .. }) => {
                 prop_assert!(!expected);
                 let operations = core.iter().map(|&index| history.operations[index].clone()).collect();
                 let alone = History { operations, ..history.clone() };
                 prop_assert!(!brute_force(&QueueModel, &alone), "{:?}", alone);
             }
-            Decision::Search => prop_assert!(moments::Moments::new(&history, &operations).are_guessed),
+            TypedDecision::Search => prop_assert!(moments::Moments::new(&history, &operations).are_guessed),
         }
         prop_assert_eq!(is_linearizable(&QueueModel, &history), expected);
     }
