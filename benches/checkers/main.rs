@@ -23,7 +23,7 @@ use criterion::measurement::{Measurement, ValueFormatter, WallTime};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
 use partita::load::History;
 use partita_check::transactions::{Answer, IsolationLevel, Level, Order, check};
-use partita_check::{AppendLog, Budget, Linearizability, Model, QueueModel, Register, linearizable};
+use partita_check::{Budget, GrowOnly, Linearizability, Model, QueueModel, Register, linearizable};
 use snapshots::Workload;
 
 /// The processor time of this thread; where the system does not tell it, the wall clock.
@@ -88,7 +88,7 @@ fn queue(criterion: &mut Criterion<ProcessorTime>) {
 
 fn log(criterion: &mut Criterion<ProcessorTime>) {
     for length in [100_000, 1_000_000] {
-        judge(criterion, "log", &AppendLog, &histories::log(length, 50));
+        judge(criterion, "log", &GrowOnly::Log, &histories::log(length, 50));
     }
 }
 

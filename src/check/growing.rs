@@ -6,53 +6,25 @@ use super::writes::InferredKind;
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 
-/// A log: an append adds an element at the end, and a read returns all elements in order. Nil is the empty log.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct AppendLog;
+/// An object to which elements are only added. Nil is the empty one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum GrowOnly {
+    /// An append adds an element at the end, and a read returns all elements in order.
+    Log,
+    /// An insert adds an element unless it is present, and a read returns all elements in ascending order.
+    Set,
+}
 
-/// A set: an insert adds an element unless it is present, and a read returns all elements in ascending order. Nil is
-/// the empty set.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct GrowOnlySet;
-
-impl Model for AppendLog {
-    type State = Value;
-
-    fn initial(&self) -> Value {
-        Value::Nil
-    }
-
-    fn supports(&self, request: &Request) -> bool {
-        matches!(request, Request::Read { .. } | Request::Append { .. })
-    }
-
-    fn step(&self, state: &Value, request: &Request, answer: Option<&Outcome>) -> Option<Value> {
-        match (effect(request, answer), request) {
-            (StateEffect::Other, Request::Append { element, .. }) => {
-                Some(Value::List([elements(state)?, &[*element]].concat()))
-            }
-            (effect, _) => unchanged(&effect, state),
+impl GrowOnly {
+    const fn kind(self) -> InferredKind {
+        match self {
+            Self::Log => InferredKind::Log,
+            Self::Set => InferredKind::Set,
         }
-    }
-
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<Value> {
-        effect(request, answer)
-    }
-
-    fn size(&self, state: &Value) -> u64 {
-        size(state)
-    }
-
-    fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
-        grown::decide(history, InferredKind::Log, operations)
-    }
-
-    fn linearization(&self, history: &History, operations: &[usize]) -> Option<(Vec<usize>, Value)> {
-        grown::linearization(history, InferredKind::Log, operations)
     }
 }
 
-impl Model for GrowOnlySet {
+impl Model for GrowOnly {
     type State = Value;
 
     fn initial(&self) -> Value {
@@ -60,19 +32,25 @@ impl Model for GrowOnlySet {
     }
 
     fn supports(&self, request: &Request) -> bool {
-        matches!(request, Request::Read { .. } | Request::Insert { .. })
+        matches!(
+            (self, request),
+            (_, Request::Read { .. }) | (Self::Log, Request::Append { .. }) | (Self::Set, Request::Insert { .. })
+        )
     }
 
     fn step(&self, state: &Value, request: &Request, answer: Option<&Outcome>) -> Option<Value> {
-        match (effect(request, answer), request) {
-            (StateEffect::Other, Request::Insert { element, .. }) => {
+        match (effect(request, answer), self, request) {
+            (StateEffect::Other, Self::Log, Request::Append { element, .. }) => {
+                Some(Value::List([elements(state)?, &[*element]].concat()))
+            }
+            (StateEffect::Other, Self::Set, Request::Insert { element, .. }) => {
                 let mut elements = elements(state)?.to_vec();
                 if let Err(place) = elements.binary_search(element) {
                     elements.insert(place, *element);
                 }
                 Some(Value::List(elements))
             }
-            (effect, _) => unchanged(&effect, state),
+            (effect, ..) => unchanged(&effect, state),
         }
     }
 
@@ -81,15 +59,15 @@ impl Model for GrowOnlySet {
     }
 
     fn size(&self, state: &Value) -> u64 {
-        size(state)
+        elements(state).unwrap_or_default().len() as u64
     }
 
     fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
-        grown::decide(history, InferredKind::Set, operations)
+        grown::decide(history, self.kind(), operations)
     }
 
     fn linearization(&self, history: &History, operations: &[usize]) -> Option<(Vec<usize>, Value)> {
-        grown::linearization(history, InferredKind::Set, operations)
+        grown::linearization(history, self.kind(), operations)
     }
 }
 
@@ -145,11 +123,6 @@ pub(super) fn difference(mut old: &[i64], mut new: &[i64]) -> (Vec<i64>, Vec<i64
     (removed, added)
 }
 
-/// Returns the number of elements in a log or a set.
-fn size(state: &Value) -> u64 {
-    elements(state).unwrap_or_default().len() as u64
-}
-
 /// Whether the element is in a log or a set, or in one of several siblings.
 pub(super) fn holds(value: &Value, element: i64) -> bool {
     match value {
@@ -168,13 +141,7 @@ mod tests {
         Value::List(elements.to_vec())
     }
 
-    fn check<M: Model<State = Value>>(
-        model: M,
-        state: &Value,
-        request: &Request,
-        answer: Option<Outcome>,
-        expected: Option<Value>,
-    ) {
+    fn check(model: GrowOnly, state: &Value, request: &Request, answer: Option<Outcome>, expected: Option<Value>) {
         let next = model.step(state, request, answer.as_ref());
         assert_eq!(next, expected, "{request} in {state} answered {answer:?}");
     }
@@ -185,20 +152,20 @@ mod tests {
         let ok = |value: Value| Some(Outcome::Ok(value));
         let (append, insert) = (Request::Append { key, element: 3 }, Request::Insert { key, element: 3 });
         let read = Request::Read { key };
-        check(AppendLog, &Value::Nil, &append, ok(Value::Nil), Some(list(&[3])));
-        check(AppendLog, &list(&[5, 3]), &append, None, Some(list(&[5, 3, 3])));
-        check(AppendLog, &list(&[5]), &append, Some(Outcome::No(Value::Nil)), Some(list(&[5])));
-        check(AppendLog, &list(&[5, 3]), &read, ok(list(&[5, 3])), Some(list(&[5, 3])));
-        check(AppendLog, &list(&[5, 3]), &read, ok(list(&[3, 5])), None);
-        check(AppendLog, &Value::Nil, &read, ok(list(&[])), Some(Value::Nil));
-        check(AppendLog, &Value::Nil, &read, ok(Value::Int(3)), None);
-        check(GrowOnlySet, &list(&[1, 5]), &insert, ok(Value::Nil), Some(list(&[1, 3, 5])));
-        check(GrowOnlySet, &list(&[3]), &insert, None, Some(list(&[3])));
-        check(GrowOnlySet, &list(&[3, 5]), &read, ok(list(&[5, 3])), None);
-        check(GrowOnlySet, &list(&[3, 5]), &read, ok(list(&[3, 5])), Some(list(&[3, 5])));
-        check(GrowOnlySet, &list(&[3]), &read, ok(Value::Siblings(vec![list(&[3]), Value::Nil])), None);
-        assert!(AppendLog.supports(&append) && !AppendLog.supports(&insert));
-        assert!(GrowOnlySet.supports(&insert) && !GrowOnlySet.supports(&append));
+        check(GrowOnly::Log, &Value::Nil, &append, ok(Value::Nil), Some(list(&[3])));
+        check(GrowOnly::Log, &list(&[5, 3]), &append, None, Some(list(&[5, 3, 3])));
+        check(GrowOnly::Log, &list(&[5]), &append, Some(Outcome::No(Value::Nil)), Some(list(&[5])));
+        check(GrowOnly::Log, &list(&[5, 3]), &read, ok(list(&[5, 3])), Some(list(&[5, 3])));
+        check(GrowOnly::Log, &list(&[5, 3]), &read, ok(list(&[3, 5])), None);
+        check(GrowOnly::Log, &Value::Nil, &read, ok(list(&[])), Some(Value::Nil));
+        check(GrowOnly::Log, &Value::Nil, &read, ok(Value::Int(3)), None);
+        check(GrowOnly::Set, &list(&[1, 5]), &insert, ok(Value::Nil), Some(list(&[1, 3, 5])));
+        check(GrowOnly::Set, &list(&[3]), &insert, None, Some(list(&[3])));
+        check(GrowOnly::Set, &list(&[3, 5]), &read, ok(list(&[5, 3])), None);
+        check(GrowOnly::Set, &list(&[3, 5]), &read, ok(list(&[3, 5])), Some(list(&[3, 5])));
+        check(GrowOnly::Set, &list(&[3]), &read, ok(Value::Siblings(vec![list(&[3]), Value::Nil])), None);
+        assert!(GrowOnly::Log.supports(&append) && !GrowOnly::Log.supports(&insert));
+        assert!(GrowOnly::Set.supports(&insert) && !GrowOnly::Set.supports(&append));
     }
 
     #[test]

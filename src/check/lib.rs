@@ -56,7 +56,7 @@ pub use figures::{
     performance_figures, served_by_phase, service_figures,
 };
 pub use final_state::{LiveReplicas, Replica};
-pub use growing::{AppendLog, GrowOnlySet};
+pub use growing::GrowOnly;
 pub use linearizable::{
     Budget, Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,
     sequential,

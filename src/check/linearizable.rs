@@ -18,7 +18,7 @@ use std::fmt::Display;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::finding::Text;
-use super::growing::{AppendLog, GrowOnlySet};
+use super::growing::GrowOnly;
 use super::model::{Model, Register, TypedDecision};
 use super::models::{Counter, FencedLock, QueueModel};
 use super::precedence::{objects, objects_by};
@@ -143,8 +143,8 @@ where
     judge.answer()
 }
 
-/// Judges every object of the history by the model that its requests imply: an [`AppendLog`] if elements were appended to it, a
-/// [`GrowOnlySet`] if they were inserted into it, a [`Counter`], a [`QueueModel`], a [`FencedLock`], otherwise a [`Register`].
+/// Judges every object of the history by the model that its requests imply: a [`GrowOnly::Log`] if elements were appended to it, a
+/// [`GrowOnly::Set`] if they were inserted into it, a [`Counter`], a [`QueueModel`], a [`FencedLock`], otherwise a [`Register`].
 /// In all other respects this works like [`linearizable`].
 pub fn linearizable_as_asked(history: &History, budget: Budget) -> Linearizability {
     let mut judge = ObjectJudge::new(history, budget, budget, |request| request.key().is_some());
@@ -153,8 +153,8 @@ pub fn linearizable_as_asked(history: &History, budget: Budget) -> Linearizabili
         match kinds.kind(&operations) {
             None => judge.give_up(|| kinds.conflict_in_words(key, &operations)),
             Some(InferredKind::Register) => judge.object(&Register::default(), key, &operations),
-            Some(InferredKind::Log) => judge.object(&AppendLog, key, &operations),
-            Some(InferredKind::Set) => judge.object(&GrowOnlySet, key, &operations),
+            Some(InferredKind::Log) => judge.object(&GrowOnly::Log, key, &operations),
+            Some(InferredKind::Set) => judge.object(&GrowOnly::Set, key, &operations),
             Some(InferredKind::Counter) => judge.object(&Counter::default(), key, &operations),
             Some(InferredKind::Queue) => judge.object(&QueueModel, key, &operations),
             Some(InferredKind::Lock) => judge.object(&FencedLock, key, &operations),

@@ -7,9 +7,7 @@ use proptest::prelude::*;
 
 use super::precedence::precedes;
 use super::writes::InferredKind;
-use super::{
-    AppendLog, Budget, GENERATE, GrowOnlySet, Linearizability, Model, Register, Sequential, linearizable, sequential,
-};
+use super::{Budget, GENERATE, GrowOnly, Linearizability, Model, Register, Sequential, linearizable, sequential};
 use partita_host::{Key, Request, Value};
 use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
@@ -278,8 +276,8 @@ fn answer(states: &mut BTreeMap<Key, Value>, draw: &Draw, first: i64, mut operat
         Request::Read { .. } => Outcome::Ok(found),
         request => {
             let next = match request {
-                Request::Append { .. } => AppendLog.step(state, request, None),
-                Request::Insert { .. } => GrowOnlySet.step(state, request, None),
+                Request::Append { .. } => GrowOnly::Log.step(state, request, None),
+                Request::Insert { .. } => GrowOnly::Set.step(state, request, None),
                 _ => Register::default().step(state, request, None),
             };
             *state = next.unwrap_or(state.clone());

@@ -22,8 +22,8 @@ use serde_json::{Value as Json, json};
 
 use partita_check::transactions::{Criterion, Level};
 use partita_check::{
-    AppendLog, Budget, Consistency, Consistent, Counter, FencedLock, GrowOnlySet, Guarantees, KeyValue,
-    Linearizability, Model, MultiRegister, Prefix, QueueAnomaly, QueueModel, Refutation, Register,
+    Budget, Consistency, Consistent, Counter, FencedLock, GrowOnly, Guarantees, KeyValue, Linearizability, Model,
+    MultiRegister, Prefix, QueueAnomaly, QueueModel, Refutation, Register,
 };
 use partita_host::Value;
 use partita_import::{Format, Imported, Nil, ObjectKind, Words};
@@ -559,8 +559,8 @@ impl HistoryArguments {
                 of(&Counter { initial: *initial }, consistency, history, budget)
             }
             (ObjectKind::Counter, _) => of(&Counter::default(), consistency, history, budget),
-            (ObjectKind::Set, _) => of(&GrowOnlySet, consistency, history, budget),
-            (ObjectKind::Log, _) => of(&AppendLog, consistency, history, budget),
+            (ObjectKind::Set, _) => of(&GrowOnly::Set, consistency, history, budget),
+            (ObjectKind::Log, _) => of(&GrowOnly::Log, consistency, history, budget),
             (ObjectKind::Queue, _) => of(&QueueModel, consistency, history, budget),
             (ObjectKind::Lock, _) => of(&FencedLock, consistency, history, budget),
             (ObjectKind::Mutex, _) => of(&partita_check::Mutex, consistency, history, budget),

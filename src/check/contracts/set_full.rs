@@ -229,7 +229,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::GrowOnlySet;
+    use crate::GrowOnly;
     use crate::models::tests::{draws, perform};
     use crate::testing::{cases, history};
 
@@ -342,7 +342,7 @@ mod tests {
 
         #[test]
         fn each_element_is_followed_as_the_definition_has_it(draws in draws()) {
-            let history = perform(&GrowOnlySet, &draws, request, answers);
+            let history = perform(&GrowOnly::Set, &draws, request, answers);
             let found = set_full(&history);
             let found: Vec<_> = found.elements.iter().map(|it| (it.element, it.fate, it.stale.is_some())).collect();
             prop_assert_eq!(found, literal(&history), "{:?}", history.operations);

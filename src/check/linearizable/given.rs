@@ -14,7 +14,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use super::super::growing::{AppendLog, GrowOnlySet};
+use super::super::growing::GrowOnly;
 use super::super::model::{Model, Register, StateEffect};
 use super::super::models::{Counter, FencedLock, QueueModel};
 use super::super::precedence::{objects, objects_by, precedes};
@@ -42,8 +42,8 @@ pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> b
         let given = (history, operations.as_slice(), applied.get(&key).map_or(&[][..], Vec::as_slice));
         match kind {
             Some(InferredKind::Register) => explains(&Register::default(), given),
-            Some(InferredKind::Log) => explains(&AppendLog, given),
-            Some(InferredKind::Set) => explains(&GrowOnlySet, given),
+            Some(InferredKind::Log) => explains(&GrowOnly::Log, given),
+            Some(InferredKind::Set) => explains(&GrowOnly::Set, given),
             Some(InferredKind::Counter) => explains(&Counter::default(), given),
             Some(InferredKind::Queue) => explains(&QueueModel, given),
             Some(InferredKind::Lock) => explains(&FencedLock, given),

@@ -282,7 +282,7 @@ proptest! {
     #[test]
     fn an_order_is_right_if_trying_all_says_so(draws in draws()) {
         agrees_with_every_order(&Register::default(), &draws, (on_register, held));
-        agrees_with_every_order(&AppendLog, &draws, (on_log, lists));
+        agrees_with_every_order(&GrowOnly::Log, &draws, (on_log, lists));
         agrees_with_every_order(&Counter::default(), &draws, (on_counter, sums));
         agrees_with_every_order(&Counter::default(), &draws, (on_counter, told_sums));
         agrees_with_every_order(&QueueModel, &draws, (on_queue, taken));

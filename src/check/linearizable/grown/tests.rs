@@ -5,7 +5,7 @@ use crate::linearizable::{Budget, Linearizability, linearizable_as_asked};
 use crate::testing::{
     brute_force, cases, draws, history, is_judged_as_by_brute_force, kinds, perform_on, with_siblings,
 };
-use crate::{AppendLog, GrowOnlySet, Model, Register};
+use crate::{GrowOnly, Model, Register};
 
 fn judge(history: &History) -> Linearizability {
     linearizable_as_asked(history, Budget::default())
@@ -107,8 +107,8 @@ fn an_object_that_was_taken_for_two_kinds_is_not_judged() {
 fn by_brute_force(kind: InferredKind, history: &History) -> bool {
     match kind {
         InferredKind::Register => brute_force(&Register::default(), history),
-        InferredKind::Log => brute_force(&AppendLog, history),
-        InferredKind::Set => brute_force(&GrowOnlySet, history),
+        InferredKind::Log => brute_force(&GrowOnly::Log, history),
+        InferredKind::Set => brute_force(&GrowOnly::Set, history),
         other => panic!("{other:?} is not drawn"),
     }
 }
@@ -175,8 +175,8 @@ proptest! {
         let answer = judge(&history);
         prop_assert_eq!(answer == Linearizability::Linearizable, expected);
         match kind {
-            InferredKind::Log => is_judged_as_by_brute_force(&AppendLog, &history)?,
-            InferredKind::Set => is_judged_as_by_brute_force(&GrowOnlySet, &history)?,
+            InferredKind::Log => is_judged_as_by_brute_force(&GrowOnly::Log, &history)?,
+            InferredKind::Set => is_judged_as_by_brute_force(&GrowOnly::Set, &history)?,
             _ => is_judged_as_by_brute_force(&Register::default(), &history)?,
         }
         if let (Linearizability::Refuted { refutation, .. }, InferredKind::Log | InferredKind::Set) = (answer, kind) {
@@ -195,8 +195,8 @@ proptest! {
             for &index in &refutation.linearized {
                 let operation = &history.operations[index];
                 let step = |answer: Option<&Outcome>| match is_log {
-                    true => AppendLog.step(&state, &operation.request, answer),
-                    false => GrowOnlySet.step(&state, &operation.request, answer),
+                    true => GrowOnly::Log.step(&state, &operation.request, answer),
+                    false => GrowOnly::Set.step(&state, &operation.request, answer),
                 };
                 let next = step(Some(&operation.outcome)).or_else(|| step(None));
                 state = next.expect("legal");
