@@ -114,11 +114,6 @@ impl Exploration {
     pub fn is_without_choice(&self) -> bool {
         self.choices == 0 && self.levels.len() > 1
     }
-
-    /// The number of runs with a verdict of this name.
-    pub fn count(&self, verdict: &str) -> u64 {
-        self.verdicts.get(verdict).copied().unwrap_or(0)
-    }
 }
 
 impl Exhaustive<'_> {

@@ -28,11 +28,6 @@ impl Default for Latencies {
 }
 
 impl Latencies {
-    /// Adds an answered operation.
-    pub fn add(&mut self, latency: Span) {
-        self.answered.record(latency.as_nanos()).expect("the histogram grows");
-    }
-
     /// Adds a histogram of answered operations, and a number of unanswered ones.
     pub fn add_all(&mut self, counts: &[(u64, u64)], unanswered: u64) {
         for &(latency, count) in counts {
@@ -118,7 +113,7 @@ mod tests {
         let mut latencies = Latencies::default();
         assert_eq!(latencies.quantile(0.5), None);
         for nanos in [500, 100, 300, 200, 400] {
-            latencies.add(Span::from_nanos(nanos));
+            latencies.add_all(&[(nanos, 1)], 0);
         }
         latencies.add_all(&[(100, 1)], 4);
         let check = |share, expected| assert_eq!(latencies.quantile(share), Some(expected), "{share}");
@@ -138,7 +133,7 @@ mod tests {
         fn counting_is_what_a_histogram_does(nanos in prop::collection::vec((any::<u64>(), 0u32..64), 0..30)) {
             let spans: Vec<_> = nanos.into_iter().map(|(nanos, shift)| Span::from_nanos(nanos >> shift)).collect();
             let mut histogram = Latencies::default();
-            spans.iter().for_each(|&span| histogram.add(span));
+            spans.iter().for_each(|&span| histogram.add_all(&[(span.as_nanos(), 1)], 0));
             prop_assert_eq!(counted(&spans.into_iter().collect()), histogram.counts());
         }
     }

@@ -351,11 +351,6 @@ impl Row {
         Some((number, if is_number { Unit::Count } else { unit }))
     }
 
-    /// The share of the operations that were answered, as in the figure `availability`; `None` without an operation.
-    pub fn availability(&self) -> Option<f64> {
-        (self.due() > 0).then(|| self.answered as f64 / self.due() as f64)
-    }
-
     /// Returns the operations that availability counts: those that were invoked, and those that waited too long for a session. A row
     /// has no field for the latter, so their number follows from the figure.
     pub fn due(&self) -> u64 {

@@ -186,7 +186,7 @@ fn check_safeguard(name: &str, kind: &str, wish: &Wish<'_>, deviations: u32) {
     intact["services"]["store"][kind].as_object_mut().expect("settings").remove("without");
     let found = explore(&intact, wish, &mut |run| assert!(!matches!(run.verdict, Verdict::Refuted(_))));
     assert_eq!(found.extent, Extent::Exhausted);
-    assert!(found.count("holds") > 2, "{:?}", found.verdicts);
+    assert!(found.verdicts["holds"] > 2, "{:?}", found.verdicts);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use partita::scenario::{Registry, Scenario};
 use partita_explore::{Detail, Estimate, Latencies, Measure, Row, Summary};
-use partita_kernel::{Draw, Span, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 
 use crate::support::{self, by_tier};
 
@@ -23,7 +23,7 @@ fn queue(blank: &Row, load: f64, customers: u64, draws: &mut SplitMix64) -> Row 
     let (mut latencies, mut sum) = (Latencies::default(), 0.0);
     for _ in 0..customers {
         let latency = wait + exponential(1.0);
-        latencies.add(Span::from_nanos((latency * 1e6) as u64));
+        latencies.add_all(&[((latency * 1e6) as u64, 1)], 0);
         sum += latency * 1e6;
         wait = (latency - exponential(1.0 / load)).max(0.0);
     }

@@ -90,11 +90,9 @@ fn the_public_list_of_expectations_can_still_be_changed() {
     let mut scenario =
         scenario(json!({ "always": [{ "availability": { "at_least": "50%" } }, limit("a", 0)] }), &registry());
     scenario.hypothesis.expectations.push((Phase::Always, Expectation::Availability { at_least: 900_000_000 }));
-    let checks = |scenario: &Scenario| run(scenario, 1).checks.iter().map(|check| check.verdict).collect::<Vec<_>>();
+    let verdicts: Vec<_> = run(&scenario, 1).checks.iter().map(|check| check.verdict).collect();
     // 35 of 40 reads are answered.
-    assert_eq!(checks(&scenario), [Verdict::Holds, Verdict::Holds, REFUTED]);
-    scenario.hypothesis.expectations.clear();
-    assert_eq!(checks(&scenario), [Verdict::Holds]);
+    assert_eq!(verdicts, [Verdict::Holds, Verdict::Holds, REFUTED]);
 }
 
 #[test]

@@ -129,7 +129,9 @@ fn an_operation_that_waits_too_long_for_a_session_is_unanswered() {
     assert_eq!((run.metrics.invoked, figure(&run, "operations", &Subject::Run)), (500, Some(Quantity::Count(500))));
     let row = Row::new(0, 0, &run, Detail::default());
     let of_json = document("test", &run)["availability"].as_f64();
-    for share in [Some(share(&run, "availability", &of_client())), row.availability(), of_json] {
+    for share in
+        [Some(share(&run, "availability", &of_client())), Some(row.answered as f64 / row.due() as f64), of_json]
+    {
         assert!((share.expect("a share") - 500.0 / 900.0).abs() < 1e-8);
     }
     assert_eq!(figure(&run, "latency_p90", &Subject::Run), Some(Quantity::Never));

@@ -387,11 +387,6 @@ impl Simulation {
         let (core, service) = self.parts(node);
         deadlines + service.map_or(0, |service| service.reschedule(core, node))
     }
-
-    /// Sets the error bound that a node's wall clock reports. Under a fault the true error may exceed it.
-    pub fn set_clock_error_bound(&mut self, node: NodeId, bound: Span) {
-        self.core.part(node).clock.set_error_bound(bound);
-    }
 }
 
 /// The result of ending one of the faults that hold a node down or paused.

@@ -145,6 +145,6 @@ fn the_error_bound_is_what_a_node_is_told() {
         }
         _ => {}
     });
-    run(&mut simulation, &[(5, &|s| s.set_clock_error_bound(N0, ms(4)))]);
+    run(&mut simulation, &[(5, &|s| s.core.part(N0).clock.set_error_bound(ms(4)))]);
     assert_eq!(story(&simulation, 0, &[Tag::Note]), ["10ms note 4ms"]);
 }

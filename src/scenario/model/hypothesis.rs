@@ -34,12 +34,6 @@ impl Clauses {
             what: Descriptor::from(&expectation),
         });
     }
-
-    /// Removes the expectations that [`Self::push`] could have added. Others stay, such as `figure`, `busy` with `each`, and those
-    /// of the [registry](crate::Registry::with_expectation).
-    pub fn clear(&mut self) {
-        self.0.retain(|clause| clause.expectation().is_none() || clause.what.is_per_replica);
-    }
 }
 
 /// One expectation of a hypothesis.

@@ -15,7 +15,6 @@ use crate::reader::units;
 
 #[derive(Clone, Debug)]
 pub struct StatedExpectation {
-    pub name: String,
     pub written: Value,
     pub phase: Phase,
     pub concern: Concern,
@@ -53,7 +52,6 @@ pub(super) fn stated(scenario: &Scenario) -> Vec<StatedExpectation> {
         concern: concern(written, clause),
         is_hunted: clause.is_judged_under_deep(&scenario.hypothesis),
         ruled_out_by: store_without_guarantee(scenario, clause),
-        name: clause.what.name.clone(),
         written: written.clone(),
         phase: clause.phase,
         subject: clause.subject.as_ref().map(|name| name.value.clone()),
