@@ -78,8 +78,7 @@ const SHOWN: usize = 200;
 
 fn place(text: &str, fault: Flaw) -> ReadError {
     // The offset may lie inside a multi-byte character.
-    let boundary = (0..=fault.at.min(text.len())).rev().find(|&at| text.is_char_boundary(at));
-    let before = &text[..boundary.unwrap_or(0)];
+    let before = &text[..text.floor_char_boundary(fault.at)];
     let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
     ReadError {
         line: before.matches('\n').count() + 1,

@@ -43,8 +43,7 @@ impl Rounds {
 
     /// Records that a majority has answered a round, which also confirms earlier ones. Returns the reads that waited for them.
     fn confirm(&mut self, round: u64) -> Vec<WaitingRead> {
-        while let Some(&(_, began)) = self.open.front().filter(|(number, _)| *number <= round) {
-            self.open.pop_front();
+        while let Some((_, began)) = self.open.pop_front_if(|(number, _)| *number <= round) {
             self.confirmed_at = Some(began);
         }
         self.waiting.take_if(|(number, _)| *number <= round).map(|(_, reads)| reads).unwrap_or_default()

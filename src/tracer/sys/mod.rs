@@ -230,10 +230,8 @@ pub fn send_file(to: BorrowedFd<'_>, from: BorrowedFd<'_>, offset: Option<&mut i
 }
 
 /// Executes `cpuid`, and returns eax, ebx, ecx and edx.
-#[allow(unused_unsafe, reason = "older compilers need the block")]
 pub fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
-    // SAFETY: every x86-64 processor has this instruction.
-    let result = unsafe { std::arch::x86_64::__cpuid_count(leaf, subleaf) };
+    let result = std::arch::x86_64::__cpuid_count(leaf, subleaf);
     [result.eax, result.ebx, result.ecx, result.edx]
 }
 
