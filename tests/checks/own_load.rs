@@ -7,7 +7,7 @@ use partita::prelude::*;
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
-use crate::support::{check, read_with, run, run_file};
+use crate::support::{CopiesOf, check, read_with, run, run_file};
 
 const KEYS: u64 = 100;
 
@@ -69,17 +69,9 @@ impl Node for Stuck {
     }
 }
 
-impl Protocol for Stuck {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        self.clone()
-    }
-}
-
 fn with_stuck_keys(keys: std::ops::Range<u64>, work: &str) -> Run {
     let registry =
-        Registry::standard().with("stuck", "Ignores some keys.", 1..=1, move |_| Some(Stuck(keys.clone())));
+        Registry::standard().with("stuck", "Ignores some keys.", 1..=1, move |_| Some(CopiesOf(Stuck(keys.clone()))));
     let file = scenario(&json!({ "front": { "stuck": {}, "host": { "work": { "read": work } } } }));
     run(&read_with(&file, &registry), 1)
 }

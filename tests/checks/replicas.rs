@@ -7,7 +7,7 @@ use partita::prelude::*;
 use partita::scenario::{Run, Scenario};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, extended};
+use crate::support::{self, CopiesOf, extended};
 
 /// Registers and counters in memory that leave out `observe`. A counter begins at 0.
 #[derive(Clone, Default)]
@@ -39,23 +39,14 @@ impl Node for Hidden {
     }
 }
 
-/// Either of them.
-struct Kind {
-    counts: bool,
-}
-
-impl Protocol for Kind {
-    type Node = Hidden;
-
-    fn node(&self, _: Birth) -> Hidden {
-        Hidden { counts: self.counts, ..Hidden::default() }
-    }
-}
-
 fn registry() -> Registry {
     Registry::standard()
-        .with("registers", "Registers that show nothing.", 1..=1, |_| Some(Kind { counts: false }))
-        .with("counters", "Counters that show nothing.", 1..=1, |_| Some(Kind { counts: true }))
+        .with("registers", "Registers that show nothing.", 1..=1, |_| {
+            Some(CopiesOf(Hidden { counts: false, ..Hidden::default() }))
+        })
+        .with("counters", "Counters that show nothing.", 1..=1, |_| {
+            Some(CopiesOf(Hidden { counts: true, ..Hidden::default() }))
+        })
 }
 
 /// Five seconds of a scenario with these parts besides.

@@ -1,8 +1,8 @@
 //! `run` and `hunt` say which goals they have not tested, and name the command that does.
 
-use partita::prelude::{Birth, Node, Protocol, Registry};
+use partita::prelude::{Node, Registry};
 
-use crate::support::{Folder, assert_says, run_in_process, text_of};
+use crate::support::{CopiesOf, Folder, assert_says, run_in_process, text_of};
 
 /// Returns a folder that has one of the inputs as `design.json`.
 fn folder_with(test: &str, input: &str) -> Folder {
@@ -74,17 +74,10 @@ impl Node for Silent {
     type Timer = ();
 }
 
-impl Protocol for Silent {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        Self
-    }
-}
-
 #[test]
 fn a_hunt_with_nothing_to_check_still_runs_code_that_may_panic() {
-    let registry = Registry::standard().with("single", "Replaces a built-in kind.", 1..=1, |_| Some(Silent));
+    let registry =
+        Registry::standard().with("single", "Replaces a built-in kind.", 1..=1, |_| Some(CopiesOf(Silent)));
     let file = folder_with("own", "one-server").path("design.json").display().to_string();
     let arguments = ["hunt", &file, "--seeds", "0..2", "--set", "/hypothesis={}"];
 

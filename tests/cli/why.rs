@@ -4,7 +4,7 @@ use partita::prelude::*;
 use partita::scenario::input::{boolean, count};
 use serde_json::{Value as Json, json};
 
-use crate::support::{Folder, REFUTED, SMALL, run_in_process};
+use crate::support::{CopiesOf, Folder, REFUTED, SMALL, run_in_process};
 
 /// Returns the search of a scenario that consists of these fields.
 fn search(test: &str, mut file: Json, options: &str) -> Json {
@@ -266,14 +266,6 @@ impl Node for Flaky {
     }
 }
 
-impl Protocol for Flaky {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        self.clone()
-    }
-}
-
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_own_kind_has_candidates_and_a_rare_failure_is_not_mended_by_luck() {
@@ -282,7 +274,7 @@ fn an_own_kind_has_candidates_and_a_rare_failure_is_not_mended_by_luck() {
         let slots = fields.optional("slots", "Its room.", count(1..=100), 1);
         let salt = fields.optional("salt", "It has no effect on the odds.", count(0..=100), 2);
         assert!(salt != Some(1), "a panic ends only its candidate");
-        Some(Flaky { is_careful: is_careful?, slots: slots?, salt: salt? })
+        Some(CopiesOf(Flaky { is_careful: is_careful?, slots: slots?, salt: salt? }))
     });
     let folder = Folder::new("why-own-kind");
     // One request, which fails under a fifth of the seeds. Retries would hide that, so they break the other expectation.

@@ -7,7 +7,7 @@ use partita::scenario::input::{count, duration};
 use partita_scenario::settings::{Domain, Outline, Role};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, run_in_process, scratch};
+use crate::support::{self, CopiesOf, run_in_process, scratch};
 
 /// The settings that a file with the built-in kinds may have.
 #[derive(Default)]
@@ -100,20 +100,12 @@ impl Node for Desk {
     }
 }
 
-impl Protocol for Desk {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        self.clone()
-    }
-}
-
 fn registry() -> Registry {
     Registry::standard().with("desk", "A desk with seats.", 1..=1, |fields| {
         let seats = fields.maybe("seats", "A limit.", count(1..=1_000).role(Role::Limit));
         let doze = fields.required("doze", "A timer.", duration().role(Role::Detector));
         let unused = fields.maybe("unused", "A time without a role.", duration());
-        unused.and(Some(Desk { seats: seats?, doze: doze?, guests: VecDeque::new() }))
+        unused.and(Some(CopiesOf(Desk { seats: seats?, doze: doze?, guests: VecDeque::new() })))
     })
 }
 

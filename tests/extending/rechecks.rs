@@ -9,7 +9,7 @@ use partita::scenario::Scenario;
 use partita_explore::recheck;
 use serde_json::json;
 
-use crate::support::read_with;
+use crate::support::{CopiesOf, read_with};
 
 const MESSAGES: u64 = 10_000;
 
@@ -66,19 +66,12 @@ impl Node for Pinger {
     }
 }
 
-impl Protocol for Pinger {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        self.clone()
-    }
-}
-
 /// The limit holds a seventh of the trace.
 fn pinging(peeks: bool) -> (Scenario, Arc<Counts>) {
     let pinger = Pinger { counts: Arc::default(), peeks };
     let counts = Arc::clone(&pinger.counts);
-    let registry = Registry::standard().with("pinger", "Pings itself.", 1..=1, move |_| Some(pinger.clone()));
+    let registry =
+        Registry::standard().with("pinger", "Pings itself.", 1..=1, move |_| Some(CopiesOf(pinger.clone())));
     let file = json!({
         "version": 1, "title": "Pings", "duration": "60s", "limits": { "memory": "1MB" },
         "services": { "app": { "pinger": {} } }, "clients": {}

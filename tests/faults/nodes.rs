@@ -10,7 +10,7 @@ use partita_fault::FAMILIES;
 use partita_scenario::{Document, Run, Scenario, scripted};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, run};
+use crate::support::{self, CopiesOf, run};
 
 /// A store under load for four seconds. Its machines have clocks that drift and are kept right, and work costs something.
 fn scenario(store: &str, faults: &str) -> String {
@@ -58,16 +58,8 @@ impl Node for Bound {
     }
 }
 
-impl Protocol for Bound {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        Self
-    }
-}
-
 fn registry() -> Registry {
-    Registry::standard().with("bound", "Says how wrong its clock may be.", 1..=1, |_| Some(Bound))
+    Registry::standard().with("bound", "Says how wrong its clock may be.", 1..=1, |_| Some(CopiesOf(Bound)))
 }
 
 fn parse(text: &str) -> Scenario {

@@ -1,14 +1,13 @@
 //! The work that machines charge for requests, their speed, and upgrades of machines.
 
 use partita::check::Quantity;
-use partita::host::{Birth, Context, Node, Reply, Request, RequestId, Value};
+use partita::host::{Context, Node, Reply, Request, RequestId, Value};
 use partita::kernel::Span;
 use partita::scenario::{Document, Registry, Run, Scenario};
-use partita::store::Protocol;
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, milliseconds, of_service, run, scenario, script, share, warnings};
-use crate::support;
+use crate::support::{self, CopiesOf};
 
 fn store(host: Json) -> Json {
     json!({ "api": { "single": {}, "host": host } })
@@ -60,14 +59,6 @@ fn requests_wait_for_a_core_in_the_order_of_their_arrival() {
 #[derive(Clone, Default)]
 struct Slow(std::collections::VecDeque<RequestId>);
 
-impl Protocol for Slow {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        Self::default()
-    }
-}
-
 impl Node for Slow {
     type Message = std::convert::Infallible;
     type Timer = ();
@@ -84,7 +75,7 @@ impl Node for Slow {
 
 #[test]
 fn a_kind_of_a_user_shares_its_cores_with_the_work_of_the_host() {
-    let registry = Registry::standard().with("slow", "A test.", 1..=1, |_| Some(Slow::default()));
+    let registry = Registry::standard().with("slow", "A test.", 1..=1, |_| Some(CopiesOf(Slow::default())));
     let services = json!({ "api": { "slow": {}, "host": { "work": { "read": "10ms" }, "max_connections": 2 } } });
     let mut parts = reads(&[100; 3], json!([]));
     parts["final_reads"] = json!(false);

@@ -7,7 +7,7 @@ use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::{api, of_client, script, share, unanswered};
-use crate::support::{self, assert_says, check, run_file, try_read};
+use crate::support::{self, CopiesOf, assert_says, check, run_file, try_read};
 
 const UNAVAILABLE: Verdict = Verdict::Refuted(Class::Availability);
 
@@ -280,14 +280,6 @@ struct Register {
     shows_value: bool,
 }
 
-impl partita::store::Protocol for Register {
-    type Node = Self;
-
-    fn node(&self, _: partita::host::Birth) -> Self {
-        self.clone()
-    }
-}
-
 impl Node for Register {
     type Message = std::convert::Infallible;
     type Timer = ();
@@ -312,7 +304,7 @@ impl Node for Register {
 
 fn run_register(file: &Json, shows_value: bool) -> Run {
     let kind = Register { value: Value::Nil, shows_value };
-    let registry = Registry::standard().with("register", "A register.", 1..=1, move |_| Some(kind.clone()));
+    let registry = Registry::standard().with("register", "A register.", 1..=1, move |_| Some(CopiesOf(kind.clone())));
     support::run(&support::read_with(file, &registry), 1)
 }
 

@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita::check::Verdict;
 use partita::load::Outcome;
 use partita::scenario::{Registry, Run};
-use partita::store::{Protocol, RarePoint};
-use partita_host::{Birth, Node, Tag};
+use partita::store::RarePoint;
+use partita_host::{Node, Tag};
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value, json};
 
-use crate::support::{run_file, run_file_traced, try_read, try_read_with};
+use crate::support::{CopiesOf, run_file, run_file_traced, try_read, try_read_with};
 
 /// Three seconds of a store and of sessions that keep it busy.
 fn scenario(store: &Value, maybe: &Value) -> Value {
@@ -317,19 +317,9 @@ impl Node for Mute {
     type Timer = ();
 }
 
-struct Silence;
-
-impl Protocol for Silence {
-    type Node = Mute;
-
-    fn node(&self, _: Birth) -> Mute {
-        Mute
-    }
-}
-
 #[test]
 fn a_kind_that_declares_no_points_may_have_any() {
-    let registry = Registry::standard().with("silence", "It says nothing.", 1..=3, |_| Some(Silence));
+    let registry = Registry::standard().with("silence", "It says nothing.", 1..=3, |_| Some(CopiesOf(Mute)));
     let mut scenario = scenario(&json!({ "silence": {} }), &json!({ "whatever": 0.1 }));
     assert!(try_read_with(&scenario, &registry).is_ok());
     scenario["services"]["other"] = json!({ "raft": {} });

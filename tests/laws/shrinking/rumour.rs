@@ -3,6 +3,8 @@
 use partita::prelude::*;
 use partita::scenario::input::{boolean, count, duration};
 
+use crate::support::CopiesOf;
+
 #[derive(Clone, Debug, Hash)]
 struct Rumour(Value);
 
@@ -52,20 +54,17 @@ impl Node for Replica {
     }
 }
 
-impl Protocol for Replica {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        self.clone()
-    }
-}
-
 /// The standard kinds and `rumour`. With `has_bug` false, the setting `bug` does nothing, as after a repair of the code.
 pub fn registry(has_bug: bool) -> Registry {
     Registry::standard().with("rumour", "Spreads a value.", 3..=9, move |fields| {
         let every = fields.optional("every", "The time between two rounds.", duration(), "5s")?;
         let rounds = fields.optional("rounds", "The rounds for each value.", count(1..=1_000), 1_000)?;
         let bug = fields.optional("bug", "Gives up after three rounds.", boolean(), false)?;
-        Some(Replica { every, most_rounds: if bug && has_bug { 3 } else { rounds }, value: Value::Nil, rounds: 0 })
+        Some(CopiesOf(Replica {
+            every,
+            most_rounds: if bug && has_bug { 3 } else { rounds },
+            value: Value::Nil,
+            rounds: 0,
+        }))
     })
 }
