@@ -2,10 +2,8 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::models::tests::{Draw, draws, perform};
-use crate::testing::{brute_force, brute_force_in_sessions, cases, history};
+use crate::testing::{brute_force, brute_force_in_sessions, cases, history, performed};
 use crate::{Budget, Linearizability, Sequential, linearizable, sequential};
-use partita_kernel::Time;
-use partita_load::Operation;
 
 /// Encodes a number as letters, by its binary digits after the first: 1 is the empty text, 2 is a, 3 is b and 5 is
 /// ab.
@@ -114,17 +112,7 @@ fn long_histories_take_no_search() {
                 (Request::Append { key, element }, Value::Nil)
             }
         };
-        let [invoked, completed] = [number * 10, number * 10 + 25].map(Time::from_nanos);
-        operations.push(Operation {
-            client: 0,
-            number,
-            session: number % 4,
-            request,
-            intended: invoked,
-            invoked,
-            completed,
-            outcome: Outcome::Ok(found),
-        });
+        operations.push(performed(number, number % 4, request, [number * 10, number * 10 + 25], Outcome::Ok(found)));
     }
     let mut history = History { clients: vec!["s".into()], operations };
     let told = |number: i64| texts.get(number as usize).cloned().unwrap_or_else(|| text(number));
