@@ -16,7 +16,7 @@ pub(super) fn searched(
     wants_design: bool,
     output: &mut Output<'_>,
 ) -> Result<(Document, Scenario), CommandError> {
-    let (document, scenario) = files::with_document(registry, name, if wants_design { &[] } else { changes }, &[])?;
+    let (document, scenario) = files::with_document(registry, name, if wants_design { &[] } else { changes })?;
 
     match (Origin::stated_in(&document), wants_design) {
         (Some(stated), true) => {

@@ -60,18 +60,17 @@ pub(super) fn operand(name: &str) -> String {
 
 /// Reads a scenario: a file, the folder of a run's results, or a bundled one by its name. `changes` are `/pointer=JSON` texts.
 pub(super) fn scenario(registry: &Registry, name: &str, changes: &[String]) -> Result<Scenario, CommandError> {
-    with_document(registry, name, changes, &[]).map(|(_, scenario)| scenario)
+    with_document(registry, name, changes).map(|(_, scenario)| scenario)
 }
 
-/// Like [`scenario`], but also applies the values of --vary, given as pointers and JSON texts, and returns the changed file.
+/// Like [`scenario`], but also returns the changed file.
 pub(super) fn with_document(
     registry: &Registry,
     name: &str,
     changes: &[String],
-    varied: &[(String, String)],
 ) -> Result<(Document, Scenario), CommandError> {
     let file = ChangedFile::open(name, changes)?;
-    file.read(registry, file.document.clone(), varied)
+    file.read(registry, file.document.clone(), &[])
 }
 
 /// A scenario file with the changes of --set.

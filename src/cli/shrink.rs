@@ -78,7 +78,7 @@ const LINES_APART: Duration = Duration::from_secs(15);
 
 pub(super) fn run(registry: &Registry, arguments: &ShrinkArguments, output: &mut Output<'_>) -> CommandResult {
     let Chosen { scenario: name, seed, changes } = &arguments.chosen;
-    let (document, scenario) = files::with_document(registry, name, changes, &[])?;
+    let (document, scenario) = files::with_document(registry, name, changes)?;
     let seed = seed.unwrap_or(scenario.seed);
     Destination::scenario("--out", &arguments.out).check()?;
     let (runs, limit) = match arguments.budget {

@@ -58,7 +58,7 @@ pub(super) struct WhyArguments {
 
 pub(super) fn why(registry: &Registry, arguments: &WhyArguments, output: &mut Output<'_>) -> CommandResult {
     let Chosen { scenario: name, seed, changes } = &arguments.chosen;
-    let (document, scenario) = files::with_document(registry, name, changes, &[])?;
+    let (document, scenario) = files::with_document(registry, name, changes)?;
     let (run, _) = memory::run_within_limit(&scenario, seed.unwrap_or(scenario.seed), Needs::CAUSES, output)?;
     memory::tell_missing_records(&run, output);
     let interrupted = wait_at_next_interrupt();
