@@ -290,6 +290,46 @@ export const keeping = {
         });
     },
 
+    async 'Back right after typing, and then Forward, keep the last keys'(context) {
+        await withPlayground(context, '#play=first/one-node', async (page) => {
+            await page.evaluate((hash) => (location.hash = hash), await linkTo(ONE_SERVER));
+            await eventually(async () => (await editorText(page)).includes(ONE_SERVER.title), true);
+            await idle(page);
+            const text = await editorText(page);
+
+            // These keys wait behind a change that the engine has yet to answer, so the address cannot have them.
+            await answerLate(page, 1, 2000);
+            await page.locator('.cm-content').focus();
+            await page.keyboard.press('Control+End');
+            await page.evaluate(() => void window.playground.change([]));
+            await typeBurst(page, '567');
+            await page.goBack();
+            await eventually(async () => (await editorText(page)).includes(ONE_SERVER.title), false);
+
+            await page.goForward();
+            await eventually(() => editorText(page), `${text}567`, 'the editor');
+        });
+    },
+
+    async 'a value that is typed but not entered dims the result, and holds back a reload'(context) {
+        await withPlayground(context, await linkTo(ONE_SERVER), async (page) => {
+            const isDimmed = () => page.locator('#page main').evaluate((main) => getComputedStyle(main).opacity < 1);
+            const holdsBack = () =>
+                page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
+            await showPanel(page, 'Seeds');
+            await idle(page);
+
+            await page.locator('input.seed').fill('7');
+            await eventually(isDimmed, true);
+            assert.equal(await holdsBack(), true);
+
+            await page.keyboard.press('Enter');
+            await eventually(async () => (await runsOf(page))[0].seed, '7');
+            await eventually(isDimmed, false);
+            assert.equal(await holdsBack(), false);
+        });
+    },
+
     async 'Review saves the run that it plays or the design, and lists no weakness of another seed'(context) {
         const { folder } = context;
         await withPlayground(context, await linkTo(ONE_SERVER), async (page) => {

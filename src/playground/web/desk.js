@@ -7,7 +7,7 @@ import { challengeOf } from './challenges/list.js';
 import { keepChoice, showNoRun, showRuns } from './display.js';
 import { dockSummary } from './effect.js';
 import { Stopped } from './engine.js';
-import { keepForReload } from './reload.js';
+import { keepForReload, leftScenarios } from './reload.js';
 import { addressOf, download, LESSON_PARAMETER } from './share.js';
 import { failureOf, hasSameRuns, isSameScenario, StateHistory, stateOf, withText } from './state.js';
 import { seedIn } from './syntax.js';
@@ -113,7 +113,8 @@ export class Desk extends EventTarget {
             keepChoice(this);
             this.tell('viewed');
         });
-        window.addEventListener('pagehide', () => this.leave());
+        window.addEventListener('pagehide', () => this.leavePage());
+        window.addEventListener('popstate', () => this.leaveAddress());
     }
 
     /** @param {string} name */
@@ -617,10 +618,29 @@ export class Desk extends EventTarget {
         return addressOf(this.linked(this.state));
     }
 
+    /** What is on the screen, with the keys that have not been applied yet. @private */
+    get linkedScreen() {
+        return this.linked([...this.waitingKeys].reduce((state, key) => key(state), this.state));
+    }
+
+    /** Whether the browser has an address other than the one that the desk last wrote. @private */
+    get isElsewhere() {
+        return location.hash.split('&')[0] !== this.addressed;
+    }
+
     /** Keeps what is on the screen for a reload, unless the user has just entered another address. @private */
-    leave() {
-        if (!this.isShown || location.hash.split('&')[0] !== this.addressed) return;
-        keepForReload(this.linked([...this.waitingKeys].reduce((state, key) => key(state), this.state)));
+    leavePage() {
+        if (this.isShown && !this.isElsewhere) keepForReload(this.linkedScreen);
+    }
+
+    /** Keeps what is on the screen for a return by Back or Forward. @private */
+    leaveAddress() {
+        if (!this.isShown || !this.addressed || !this.isElsewhere) return;
+        leftScenarios.set(this.addressed, this.linkedScreen);
+
+        // The address now belongs to another screen.
+        clearTimeout(this.addressTimer);
+        this.addressTimer = 0;
     }
 
     /** Puts the state into the address, once the actions so far have been applied. */

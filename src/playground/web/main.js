@@ -13,12 +13,13 @@ import { Dock } from './dock.js';
 import { Engine } from './engine.js';
 import { menu } from './menu.js';
 import { Picker } from './picker.js';
-import { restoreAddress } from './reload.js';
+import { renewAddress, restoreAddress } from './reload.js';
 import { reviewPanel } from './review/panel.js';
 import { seeds } from './seeds.js';
 import { heldBy } from './share.js';
 import { sheet } from './sheet.js';
 import { touch } from './touch.js';
+import { watchUnappliedFields } from './unapplied.js';
 import { unpackEngine } from './unpack.js';
 import { why } from './why.js';
 
@@ -34,6 +35,7 @@ async function start() {
     const builtIn = part('own-course') ? JSON.parse(part('own-course')) : WORKSHOP;
     useCourse(builtIn);
     await restoreAddress();
+    watchUnappliedFields();
 
     const engine = Engine.of(unpackEngine(part('engine'), part('brotli-decoder')), part('worker'));
     const place = element('div', { id: 'page' });
@@ -67,7 +69,7 @@ async function start() {
         else if (!held && desk.isShown) desk.fail(DAMAGED);
         else if (!held) await desk.open({ name: FIRST, seed: null, text: null }, true).then(() => desk.fail(`${DAMAGED} This is the first scenario instead.`));
     };
-    window.addEventListener('hashchange', route);
+    window.addEventListener('hashchange', () => renewAddress().then(route));
     // Two entries of the browser's history may differ only in their course.
     window.addEventListener('popstate', () => (addressedCourse() ?? builtIn) !== COURSE && route());
     // Links of the page lead to its sections; the address belongs to the scenario.
