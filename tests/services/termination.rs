@@ -149,14 +149,17 @@ fn scaling_in_kills_a_long_job_by_default() {
 
     let killed = run_with("32s");
     assert_eq!(killed.verdict, Verdict::Refuted(Class::Safety));
-    assert_says(&check(&killed, "doubled").explanation, &["The autoscaler was scaling in, and its `grace` of 30s"]);
+    assert_says(
+        &check(&killed, "doubled").explanation,
+        &["The autoscaler was scaling in, and its `drain.grace` of 30s"],
+    );
 }
 
 #[test]
 fn the_report_names_the_grace_of_the_autoscaler() {
     let run = run_file(&scaled_jobs(Some("9s")), 1);
     let explanation = &check(&run, "doubled").explanation;
-    assert_says(explanation, &["The autoscaler was scaling in, and its `grace` of 9s had run out."]);
+    assert_says(explanation, &["The autoscaler was scaling in, and its `drain.grace` of 9s had run out."]);
 
     assert_says(&try_read(&scaled_jobs(Some("1s"))).err().unwrap(), &["a grace of 1s cannot include a delay of 5s"]);
 }

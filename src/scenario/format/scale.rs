@@ -125,7 +125,7 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
         "drain",
         "Shuts a removed replica down as a rollout with `drain` does: it serves for `delay`, and then it only finishes its work, at \
          most until `grace`. By default it is killed 30 s after its callers have learnt of the removal.",
-        object(drain_times).tuned(Tuning::NeverAdded),
+        object(drain_times).tuned(Tuning::Values(r#"[{"grace": "10m"}, {"grace": "1h"}]"#)),
     );
     if every? < Span::from_millis(1) {
         fields.refuse("every", "choose at least 1ms");

@@ -62,7 +62,7 @@ pub(super) fn sentences(cause: &FailureCause) -> Text {
         ),
         FailureCause::GraceExpired(grace) => text!("Its `grace` of {} had run out.", grace),
         FailureCause::KilledByAutoscaler(grace) => {
-            text!("The autoscaler was scaling in, and its `grace` of {} had run out.", grace)
+            text!("The autoscaler was scaling in, and its `drain.grace` of {} had run out.", grace)
         }
         FailureCause::LateDiscovery => "Callers see each change only after `callers_learn_after`.".into(),
         FailureCause::LivenessKills { kills, downtime, backoff } => text!(
