@@ -42,15 +42,12 @@ impl StoreNames {
         names
     }
 
-    /// Returns a note for each store that several services share. The history is then judged more strictly than its
-    /// run was.
+    /// Returns a note for each store that several services share.
     pub(super) fn notes(&self) -> Vec<String> {
         let shared = self.stores.iter().filter(|(_, (_, services))| services.len() > 1);
         let note = |(store, (_, services)): (&String, &(usize, BTreeSet<String>))| {
             let services = services.iter().map(|service| format!("{service:?}")).collect::<Vec<_>>().join(" and ");
-            format!(
-                "The clients of {services} share {store:?} and are judged together; a run judges each service alone."
-            )
+            format!("The clients of {services} share {store:?} and are judged together.")
         };
         shared.map(note).collect()
     }

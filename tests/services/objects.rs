@@ -339,3 +339,24 @@ fn the_reads_of_two_services_have_to_agree_on_one_order() {
     assert_eq!(inverted.verdict, UNSAFE);
     assert!(check(&inverted, "linearizable").explanation.contains(r#""direct" and "cached" together"#));
 }
+
+#[test]
+fn the_reads_of_one_service_test_the_writes_of_another() {
+    let client = |service: &str, kind: &str| json!({ "calls": service, "arrivals": { "constant": "20/s" }, "operations": { kind: 1 } });
+    let run_with = |writer: Json| {
+        let file = json!({
+            "version": 1, "title": "One service writes, and one reads", "duration": "2s",
+            "services": {
+                "db": single(), "jobs": { "queue": {} }, "worker": worker("jobs", json!([{ "wait": "200ms" }, { "call": "db" }])),
+                "commands": handler(writer), "queries": handler(json!([{ "call": "db" }])),
+            },
+            "clients": { "writer": client("commands", "write"), "reader": client("queries", "read") },
+            "hypothesis": { "always": ["linearizable"] },
+        });
+        crate::support::run_file(&file, 1).verdict
+    };
+    assert_eq!(run_with(json!([{ "call": "db" }])), Verdict::Holds);
+
+    // A queue acknowledges each write long before the store has it.
+    assert_eq!(run_with(json!([{ "call": "jobs" }])), UNSAFE);
+}

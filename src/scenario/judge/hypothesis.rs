@@ -15,7 +15,7 @@ use crate::judge::load::judge_load;
 use crate::judge::scripts::judge_script;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::server_errors::with_server_errors;
-use crate::judge::shared_objects::joint_violation;
+use crate::judge::shared_objects::judge_together;
 use crate::judge::stuck_calls::account_for_stuck_calls;
 use crate::judge::test_commands::{account_for_own_failures, judge_test};
 use crate::judge::unfinished_work::account_for_unfinished_work;
@@ -124,8 +124,8 @@ fn judge_services<'a>(
     };
     let mut judged: Vec<_> = concerned.into_iter().map(judge).collect();
 
-    if subject.is_none() && !judged.iter().any(|it| it.finding.is_refuted()) {
-        judged.extend(joint_violation(services, phase, expectation).map(Judged::from));
+    if subject.is_none() {
+        judge_together(services, (phase, expectation), &mut judged);
     }
     judged
 }
