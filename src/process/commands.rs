@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use partita_host::{NodeId, NotDone, Reply, Request, RequestId, Value};
 use partita_kernel::{Time, stable_hash};
 use partita_store::commands::{CommandKind, CommandResult, CommandRun, patience_with};
-use partita_tracer::protocol::{Exit, Input, JobId};
+use partita_tracer::protocol::{Exit, Input, JobId, SocketUse};
 
 use crate::lock;
 use crate::log::{Source, shortened};
@@ -71,6 +71,7 @@ pub(crate) struct RunningCommand {
     pub(crate) deadline: Time,
     request: Option<RequestId>,
     is_killed: bool,
+    has_called_server: bool,
     excerpt: Excerpt,
 }
 
@@ -149,6 +150,7 @@ impl Machine {
             deadline,
             request,
             is_killed: false,
+            has_called_server: false,
             excerpt: Excerpt::default(),
         });
     }
@@ -171,6 +173,19 @@ impl Machine {
         }
     }
 
+    pub(crate) fn note_socket_use(&mut self, job: JobId, socket_use: SocketUse) {
+        match socket_use {
+            SocketUse::Serves => self.has_served |= job == self.server_job,
+            // On a machine without a server, a test runner has only called its own workers or mocks.
+            SocketUse::CallsOwnMachine if !self.has_served => {}
+            SocketUse::CallsOwnMachine | SocketUse::CallsOtherMachine => {
+                if let Some(command) = lock(&self.shared.commands).find(self.replica.node, job) {
+                    command.has_called_server = true;
+                }
+            }
+        }
+    }
+
     /// Records the end of a command, which has no exit if its machine has crashed. Returns the answer to its operation.
     pub(crate) fn end_command(&mut self, job: JobId, exit: Option<&Exit>) -> Option<Event> {
         let node = self.replica.node;
@@ -185,13 +200,17 @@ impl Machine {
             Some(exit) => CommandResult::Failed(describe_exit(exit)),
             None => CommandResult::Interrupted,
         };
+
+        // A system without any server, such as an embedded database, can only be tested through its files.
+        let has_servers = self.has_served || self.sockets.stack.names.services.len() > 1;
         let run = CommandRun {
             node,
             name: command.name,
             is_of_boot: self.sites.is_none(),
             ended: if self.sites.is_none() { Time::ZERO } else { self.host_time(now) },
             length: now.since(command.started),
-            output: if result == CommandResult::Passed { String::new() } else { command.excerpt.quote() },
+            output: command.excerpt.quote(),
+            has_ignored_servers: has_servers && !command.has_called_server,
             result,
         };
 

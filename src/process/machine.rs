@@ -73,6 +73,8 @@ pub(crate) struct Machine {
     /// The time at which its server has started, on the clock of its stack; `None` while it has none.
     started: Option<Time>,
     pub(crate) server_job: JobId,
+    /// Whether its server has ever waited for peers on a socket.
+    pub(crate) has_served: bool,
     pub(crate) shutdown: Shutdown,
     pub(crate) exits: Vec<ProcessExit>,
     /// Whether the next kill only clears up after an exit.
@@ -125,6 +127,7 @@ impl Machine {
             setup: None,
             started: None,
             server_job: 0,
+            has_served: false,
             shutdown: Shutdown::NotRequested,
             exits: Vec::new(),
             has_exited: false,
@@ -298,6 +301,9 @@ impl Machine {
 
         self.system_calls += self.slice.calls;
         self.host_files.append(&mut self.slice.host_files);
+        for (job, socket_use) in std::mem::take(&mut self.slice.socket_uses) {
+            self.note_socket_use(job, socket_use);
+        }
         if !self.slice.outputs.is_empty() {
             self.checksum = stable_hash(&(self.checksum, &self.slice.outputs));
         }

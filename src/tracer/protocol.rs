@@ -1,5 +1,6 @@
 //! The messages between Partita and the tracer. Each command has one response.
 
+use std::collections::BTreeSet;
 use std::io::{self, Read, Write};
 use std::net::SocketAddrV4;
 
@@ -130,12 +131,22 @@ pub struct Slice {
     pub next_wall: Option<u64>,
     /// The files of the host that `stat` has shown in a new state, each with a hash of that state.
     pub host_files: Vec<(String, u64)>,
+    /// They are no outputs, because they take no effect.
+    pub socket_uses: BTreeSet<(JobId, SocketUse)>,
     /// The system calls and the readings of clocks that its processes have made in it.
     pub calls: u64,
     /// Whether the machine has to run when its wall clock steps.
     pub watches_wall_clock: bool,
     /// The action of a process that cannot be simulated, as a sentence without its subject. The machine cannot go on.
     pub refusal: Option<String>,
+}
+
+/// A job has waited for peers, or has connected or sent a datagram to its own machine or to another one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub enum SocketUse {
+    Serves,
+    CallsOwnMachine,
+    CallsOtherMachine,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -127,6 +127,27 @@ fn a_test_that_fails_without_a_fault_is_inconclusive() {
 }
 
 #[test]
+fn a_pass_counts_only_if_the_test_has_called_a_service() {
+    let redis = "exec redis-server --unixsocket /tmp/redis --save ''";
+    let cases = [
+        (IDLE, "echo 0 tests", 3),
+        (IDLE, "[ -e cached ] || redis-cli -h db ping > cached", 3),
+        (IDLE, "redis-server --port 7000 & sleep 1; redis-cli -p 7000 shutdown nosave", 3),
+        ("exec redis-cli -h db -r -1 -i 0.5 ping", "sleep 1", 3),
+        (redis, "true", 3),
+        (redis, "redis-cli ping", 0),
+        (redis, "redis-cli -s /tmp/redis ping", 0),
+        (IDLE, "bash -c 'echo 1 > /dev/udp/db/53'", 0),
+    ];
+    for (server, test, code) in cases {
+        let (workspace, scenario) = application("before-use");
+        workspace.shell_script("ci/run", &format!("sleep 0.5; {server}")).shell_script("ci/ready", "sleep 1");
+        let said = workspace.shell_script("ci/tests/smoke.sh", test).scenario(&scenario).explanations(code);
+        assert_eq!(said.contains("neither connected nor sent anything"), code == 3, "{test}: {said}");
+    }
+}
+
+#[test]
 fn the_short_report_has_the_whole_quotation_of_a_long_output() {
     let (workspace, scenario) = lone_test("echo OSError: read-only; seq 20; exit 1");
     let [report, _] = workspace.scenario(&scenario).run("run test.json", 3);

@@ -61,7 +61,9 @@ pub struct CommandRun {
     pub ended: Time,
     pub length: Span,
     pub result: CommandResult,
-    /// Unless it has passed, a sentence that quotes its output.
+    /// Whether the system has servers, and it has neither connected nor sent a datagram to any of them.
+    pub has_ignored_servers: bool,
+    /// A sentence that quotes its output.
     pub output: String,
 }
 

@@ -29,7 +29,7 @@ use crate::calls::{Descriptor, DescriptorKind};
 use crate::failure::{Errno, Result, Unsupported, fail, refuse};
 use crate::machine::thread::Interest;
 use crate::machine::{Channel, Machine};
-use crate::protocol::StreamId;
+use crate::protocol::{JobId, SocketUse, StreamId};
 use crate::sandbox::Sandbox;
 use address::{LocalAddress, read_local_address};
 use delays::Delays;
@@ -52,6 +52,7 @@ pub struct Network {
     /// Whether any socket has had a time to linger, so that `close` has to look at its descriptor.
     pub may_linger: bool,
     pub delays: Delays,
+    pub uses: BTreeSet<(JobId, SocketUse)>,
     address: Ipv4Addr,
     hub: UnixListener,
     gate: DatagramGate,
@@ -79,6 +80,7 @@ impl Network {
             channels: BTreeMap::new(),
             may_linger: false,
             delays: Delays::default(),
+            uses: BTreeSet::new(),
             address,
             hub: UnixListener::bind_addr(&SocketAddr::from_abstract_name(HUB)?)?,
             gate: DatagramGate::open(address)?,
@@ -152,6 +154,10 @@ impl Machine {
 
     pub fn control_socket(&mut self, call: &mut Call) -> Result<Outcome> {
         let descriptor = self.descriptor(call, call.int(0))?;
+        if matches!((descriptor.kind, call.number), (_, Sysno::listen) | (DescriptorKind::Udp, Sysno::bind)) {
+            self.note_socket_use(call, SocketUse::Serves);
+        }
+
         match (descriptor.kind, call.number) {
             (DescriptorKind::Tcp(id), _) => self.control_tcp_socket(call, id, &descriptor),
             (DescriptorKind::Timer(_), _) => fail(Errno::ENOTSOCK),
@@ -159,6 +165,7 @@ impl Machine {
             (DescriptorKind::Udp, _) => self.control_udp_socket(call, &descriptor),
             (_, Sysno::connect) => {
                 self.check_local_address(call, call.arguments[1], call.int(2))?;
+                self.note_socket_use(call, SocketUse::CallsOwnMachine);
                 self.wait_for(call, Interest::Anything)
             }
             (_, Sysno::bind) => self.bind_local_socket(call),
@@ -174,6 +181,16 @@ impl Machine {
                 Ok(Outcome::Pass)
             }
         }
+    }
+
+    fn note_socket_use(&mut self, call: &Call, socket_use: SocketUse) {
+        let job = self.process(call.process).job;
+        self.network.uses.insert((job, socket_use));
+    }
+
+    fn note_call_of(&mut self, call: &Call, peer: Ipv4Addr) {
+        let is_own = peer.is_loopback() || peer == self.network.address;
+        self.note_socket_use(call, if is_own { SocketUse::CallsOwnMachine } else { SocketUse::CallsOtherMachine });
     }
 
     /// Checks the address to which a message on a Unix socket goes, if it has one.

@@ -259,7 +259,7 @@ impl Machine {
         let socket = self.network.socket(id);
         let in_progress = match socket.state {
             State::Unconnected => {
-                self.begin_handshake(id, descriptor, read_address(call.tracee, call.arguments[1], call.int(2))?)?;
+                self.begin_handshake(call, id, descriptor)?;
                 Errno::EINPROGRESS
             }
             State::Connecting => Errno::EALREADY,
@@ -293,9 +293,11 @@ impl Machine {
         socket.follow_buffer_sizes(&channel.descriptor)
     }
 
-    fn begin_handshake(&mut self, id: u64, descriptor: &Descriptor, peer: SocketAddrV4) -> Result<()> {
+    fn begin_handshake(&mut self, call: &Call, id: u64, descriptor: &Descriptor) -> Result<()> {
+        let peer = read_address(call.tracee, call.arguments[1], call.int(2))?;
         let bound = self.network.source_address(id);
         let [local, peer] = self.network.route(bound, peer)?;
+        self.note_call_of(call, *peer.ip());
         let ballast = send(descriptor.copy.as_raw_fd(), &BALLAST, MsgFlags::MSG_DONTWAIT)?;
 
         let stream = StreamId::Outgoing(self.next_serial());

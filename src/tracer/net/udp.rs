@@ -229,6 +229,7 @@ impl Machine {
         let local = self.network.bound_udp_address(descriptor, Ipv4Addr::UNSPECIFIED)?;
         let [from, to] = self.network.route(local, peer)?;
 
+        self.note_call_of(call, *to.ip());
         self.relayed_bytes += bytes.len();
         self.outputs.push(Output::Datagram { from, to, bytes: bytes.into() });
         Ok(length as i64)
