@@ -58,8 +58,8 @@ pub(super) struct StandardOutput;
 impl Write for StandardOutput {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         // The thread of a run writes to the standard error instead.
-        if Ambient::is_enabled() {
-            _ = Ambient::isolated(0, || io::stdout().flush());
+        if let isolation @ Some(_) = Ambient::enabled() {
+            _ = Ambient::isolated(isolation, 0, || io::stdout().flush());
         }
         let mut stdout = io::stdout().lock();
         stdout.write_all(bytes).and_then(|()| stdout.flush()).map(|()| bytes.len())

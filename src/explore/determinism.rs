@@ -59,6 +59,7 @@ fn clues(scenario: &Scenario, seed: u64, [one, other]: [&Fingerprint; 2]) -> Div
     DivergenceClues {
         refusal: one.refusal.clone().xor(other.refusal.clone()),
         statics: Ambient::statics_changed_by(|| _ = quietly(|| scenario.measure(seed))),
+        is_isolated: scenario.isolation().is_some(),
     }
 }
 

@@ -14,7 +14,10 @@ const MOST_READINGS: u64 = 10_000_000;
 const LEAP: u64 = 1_000_000_000;
 
 /// Calls a run, given its seed, on a fresh thread.
-type Isolation = fn(u64, &mut (dyn FnMut() + Send));
+pub type Isolation = fn(u64, &mut (dyn FnMut() + Send));
+
+/// Returns the isolation of `partita-std`, or `None` where its hooks do not work.
+pub type FindIsolation = fn() -> Option<Isolation>;
 
 /// Calls a run, and returns the names of the statics that it has changed.
 type StaticsWatch = fn(&mut dyn FnMut()) -> Vec<String>;
@@ -70,18 +73,18 @@ impl Ambient {
         STATICS_WATCH.get().map(|watch| watch(&mut run)).unwrap_or_default()
     }
 
-    /// Whether runs are isolated.
-    pub fn is_enabled() -> bool {
-        ISOLATION.get().is_some()
+    /// Returns the isolation that all runs of this process get, if one is enabled.
+    pub fn enabled() -> Option<Isolation> {
+        ISOLATION.get().copied()
     }
 
-    /// Makes a run: on a fresh thread if that is enabled, and otherwise on this one.
-    pub fn isolated<T: Send>(seed: u64, run: impl FnOnce() -> T + Send) -> T {
+    /// Makes a run: on a fresh thread if there is an isolation, and otherwise on this one.
+    pub fn isolated<T: Send>(isolation: Option<Isolation>, seed: u64, run: impl FnOnce() -> T + Send) -> T {
         let mut run = Some(run);
         let mut result = None;
         let mut call = || result = run.take().map(|run| run());
 
-        match ISOLATION.get() {
+        match isolation {
             Some(isolation) => isolation(seed, &mut || {
                 IS_ISOLATED.set(true);
                 call();

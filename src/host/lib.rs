@@ -70,7 +70,7 @@ mod tests;
 #[cfg(test)]
 extern crate self as partita_host;
 
-pub use ambient::Ambient;
+pub use ambient::{Ambient, FindIsolation, Isolation};
 pub use builder::{BuildError, Builder, HostSettings, MOST_ZONES, ZoneId};
 pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
 pub use calls::connections::{CONNECTIONS, REFUSED_CONNECTIONS};

@@ -52,13 +52,14 @@ pub trait Node: Clone + 'static {
     /// The key of a timer. Setting a key again replaces its pending timer.
     type Timer: Copy + Ord + Debug + Hash + 'static;
 
-    /// Whether the node runs tasks, whose order the [points for tasks](crate::TaskPoint) choose.
+    /// Is set if the node runs tasks, whose order the [points for tasks](crate::TaskPoint) choose. Async code uses the standard
+    /// library freely, so each run with such a node gets the isolation that this function finds.
     #[doc(hidden)]
-    const HAS_TASKS: bool = false;
+    const TASKS: Option<crate::FindIsolation> = None;
 
     /// Whether the node has sockets, whose events [`Self::handle_ready_sockets`] handles.
     #[doc(hidden)]
-    const HAS_SOCKETS: bool = Self::HAS_TASKS;
+    const HAS_SOCKETS: bool = Self::TASKS.is_some();
 
     /// Called once after every start and restart, before anything else. By default the node is ready at once.
     fn start(&mut self, cx: &mut Context<'_, Self>) {

@@ -134,11 +134,11 @@ impl<N: Node> ReplicaGroup<N> {
         };
         let Some((timer, cause)) = timers.get(handle) else { return false };
 
-        if N::HAS_TASKS {
+        if N::TASKS.is_some() {
             core.lend_clocks(node);
         }
         let Some(next) = state.postpones(timer, is_busy, || core.monotonic(node).as_nanos()) else {
-            if N::HAS_TASKS {
+            if N::TASKS.is_some() {
                 core.count_lent_readings(node);
             }
             return false;

@@ -1,6 +1,5 @@
 //! The advice at the end of every report on two runs that should be equal.
 
-use partita_host::Ambient;
 use partita_scenario::{DivergenceClues, Run};
 
 use super::audience::has_processes;
@@ -50,14 +49,14 @@ pub fn causes_of_nondeterminism(run: &Run) -> String {
         return CAUSES_IN_PROCESSES.to_owned();
     }
 
-    let DivergenceClues { refusal, statics } = &run.divergence;
+    let DivergenceClues { refusal, statics, is_isolated } = &run.divergence;
     if let Some(refusal) = refusal {
         return format!(
             "Only one of the runs was refused, as happens if a library tries something once and keeps the result in a static:\n  {refusal}"
         );
     }
 
-    let usual = if Ambient::is_enabled() { CAUSES_UNDER_HOOKS } else { USUAL_CAUSES };
+    let usual = if *is_isolated { CAUSES_UNDER_HOOKS } else { USUAL_CAUSES };
     if statics.is_empty() {
         return usual.to_owned();
     }

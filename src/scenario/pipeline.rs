@@ -20,7 +20,7 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Class, Phase, Verdict};
-use partita_host::{Ambient, End, Exchange, NodeId};
+use partita_host::{Ambient, End, Exchange, Isolation, NodeId};
 use partita_kernel::Gather;
 
 use crate::deep;
@@ -138,7 +138,7 @@ impl Scenario {
         let scenario = drawn.as_ref().unwrap_or(self);
         let chaos = scenario.draw_chaos(options.seed)?;
 
-        Ambient::isolated(options.seed, || {
+        Ambient::isolated(scenario.isolation(), options.seed, || {
             let scenario_after_tour = OnceCell::new();
             let mut active = scenario.start_run(options, chaos, description)?;
             active.scenario_after_tour = Some(&scenario_after_tour);
@@ -149,6 +149,11 @@ impl Scenario {
 
 #[doc(hidden)]
 impl Scenario {
+    /// Returns the isolation of its runs: that of the whole process, or else that of an async service.
+    pub fn isolation(&self) -> Option<Isolation> {
+        Ambient::enabled().or_else(|| self.services().find_map(|(_, kind)| kind.isolation()))
+    }
+
     /// Runs the scenario for [its figures](Needs::FIGURES). An audit that does not fit into the memory limit is left out.
     pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
         self.with_verdict(self.run_with(seed, Needs::FIGURES)?)

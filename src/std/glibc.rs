@@ -17,6 +17,8 @@ use partita_host::Ambient;
 use crate::run_thread::{entropy, is_in_run};
 pub(crate) use futures_select::seed_futures_select;
 
+pub(crate) const HAS_HOOKS: bool = true;
+
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
 /// `getentropy` refuses to return more bytes than this.

@@ -24,12 +24,15 @@ mod run_thread;
 
 use std::env::consts::{ARCH, OS};
 use std::hash::{BuildHasher, RandomState};
-use std::sync::OnceLock;
+use std::sync::LazyLock;
 use std::time::{Duration, Instant, SystemTime};
 
-use partita_host::{Ambient, WALL_EPOCH_NANOS};
+use partita_host::{Ambient, Isolation, WALL_EPOCH_NANOS};
 
-/// Puts the standard library under the seed in all later runs of scenarios in this process. Further calls do nothing.
+static UNCONTROLLED: LazyLock<Option<&str>> = LazyLock::new(uncontrolled_source);
+
+/// Puts the standard library under the seed in all later runs of scenarios in this process. Further calls do nothing. A scenario with
+/// a node of `partita-tokio` needs no call.
 ///
 /// `Instant` and `SystemTime` then read the clocks of the node whose code runs. Each run gets a fresh thread, on which the operating
 /// system's entropy follows from the seed, and the variables of the environment are hidden.
@@ -38,13 +41,11 @@ use partita_host::{Ambient, WALL_EPOCH_NANOS};
 /// On any platform but x86-64 or AArch64 Linux with a dynamically linked glibc, or if a test of the hooks fails.
 #[track_caller]
 pub fn enable() {
-    static UNCONTROLLED: OnceLock<Option<&str>> = OnceLock::new();
-
     Ambient::enable(run_thread::isolate);
     #[cfg(feature = "net")]
     Ambient::watch_statics_with(net::statics_changed_by);
 
-    if let Some(source) = UNCONTROLLED.get_or_init(uncontrolled_source) {
+    if let Some(source) = *UNCONTROLLED {
         panic!(
             "partita-std cannot control {source} in this program, which was built for {OS} on {ARCH}. It needs Linux on x86_64 or \
              aarch64 with a dynamically linked glibc: not musl, and not `crt-static`. Run the tests in such a container, or remove the \
@@ -53,12 +54,20 @@ pub fn enable() {
     }
 }
 
+/// Returns the isolation that `partita-tokio` gives to the runs with its nodes, or `None` where [`enable`] would panic.
+pub fn isolation() -> Option<Isolation> {
+    // A platform without hooks may also lack the threads that their test needs.
+    (glibc::HAS_HOOKS && UNCONTROLLED.is_none()).then_some(run_thread::isolate)
+}
+
 /// Tests the hooks, and names the first thing that they miss.
 fn uncontrolled_source() -> Option<&'static str> {
-    let sample =
-        |seed: u64| Ambient::isolated(seed, || (Instant::now(), SystemTime::now(), RandomState::new().hash_one(0)));
+    let isolation: Option<Isolation> = Some(run_thread::isolate);
+    let sample = |seed: u64| {
+        Ambient::isolated(isolation, seed, || (Instant::now(), SystemTime::now(), RandomState::new().hash_one(0)))
+    };
     let [(instant, wall, hash), (later_instant, _, same_hash), (_, _, other_hash)] = [1, 1, 2].map(sample);
-    let visible_variables = Ambient::isolated(1, || std::env::vars_os().count());
+    let visible_variables = Ambient::isolated(isolation, 1, || std::env::vars_os().count());
 
     [
         ("`Instant`", instant == later_instant),

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use partita::kernel::{Span, stable_hash};
 use partita_host::{
-    CallError, CallId, ComputationId, Context, DiskId, DiskResult, Message, NoClone, Node, NodeId, NotDone, Reply,
-    Request, RequestId, TaskPoint, View,
+    CallError, CallId, ComputationId, Context, DiskId, DiskResult, FindIsolation, Message, NoClone, Node, NodeId,
+    NotDone, Reply, Request, RequestId, TaskPoint, View,
 };
 
 use crate::calls::SiteTicket;
@@ -169,7 +169,7 @@ impl<M: Message + Send> Node for AsyncNode<M> {
     type Message = Envelope<M>;
     type Timer = Timer;
 
-    const HAS_TASKS: bool = true;
+    const TASKS: Option<FindIsolation> = Some(partita_std::isolation);
 
     fn start(&mut self, cx: &mut Context<'_, Self>) {
         let ProcessState::New(main, system) = std::mem::replace(&mut *self.state, ProcessState::Stopped) else {

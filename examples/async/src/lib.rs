@@ -9,8 +9,6 @@ mod tower_proxy;
 use partita::scenario::Registry;
 
 /// Returns the built-in kinds, and `chitchat`, `foca`, `hyper`, `openraft`, `openraft_10` and `tower_proxy`.
-///
-/// Runs of `chitchat`, `hyper` and `openraft_10` repeat only after a call of `partita_std::enable`.
 #[must_use]
 pub fn registry() -> Registry {
     let adapters = [gossip::register, http::register, open_raft::register, swim::register, tower_proxy::register];

@@ -1,6 +1,5 @@
 //! Partita's command line, with the kinds of this package.
 
 fn main() -> std::process::ExitCode {
-    partita_std::enable();
     partita::cli::main(async_examples::registry())
 }

@@ -1,16 +1,12 @@
 //! Property tests of the adapters, and the findings as regression tests. `PARTITA_CASES=500 cargo test` runs more seeds.
 
+use async_examples::registry;
 use partita::check::{Class, Verdict};
 use partita::explore::{check_determinism, quietly, shrink};
 use partita::load::Outcome;
 use partita::property::Property;
 use partita::report::shrunk_story;
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
-
-fn registry() -> Registry {
-    partita_std::enable();
-    async_examples::registry()
-}
+use partita::scenario::{Document, Run, RunOptions, Scenario};
 
 fn property() -> Property {
     Property::new(registry()).program("cargo run --")

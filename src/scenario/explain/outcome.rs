@@ -279,6 +279,8 @@ pub struct DivergenceClues {
     pub refusal: Option<String>,
     /// The statics that a further run has changed.
     pub statics: Vec<String>,
+    /// Whether the runs have had the standard library under the seed.
+    pub is_isolated: bool,
 }
 
 /// The time that the excerpt of a trace covers.

@@ -1,7 +1,9 @@
 //! A configured service whose protocol is hidden behind a trait object, so that a scenario can hold services of any kind.
 
 use partita_check::AnyModel;
-use partita_host::{Birth, Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId, shard_of_key};
+use partita_host::{
+    Birth, Builder, HostSettings, Invariants, Isolation, Key, NodeId, NodeSet, Request, ZoneId, shard_of_key,
+};
 use partita_store::{
     CallSelection, Dependency, OnwardCalls, Promise, Protocol, RarePoint, RoutedRequest, ServiceProperties, Tolerance,
 };
@@ -63,6 +65,8 @@ pub trait Deployable: Any + Send + Sync {
     fn rare_points(&self) -> &'static [RarePoint];
     /// Whether its nodes run async tasks.
     fn has_tasks(&self) -> bool;
+    /// Returns the isolation that puts the standard library under the seed for those tasks.
+    fn isolation(&self) -> Option<Isolation>;
     /// Its roles. See [`Protocol::roles`].
     fn roles(&self) -> &'static [&'static str];
     /// Whether it recovers. See [`Protocol::recovers`].
@@ -200,7 +204,11 @@ impl<P: Protocol> Deployable for Deployment<P> {
     }
 
     fn has_tasks(&self) -> bool {
-        <P::Node as partita_host::Node>::HAS_TASKS
+        <P::Node as partita_host::Node>::TASKS.is_some()
+    }
+
+    fn isolation(&self) -> Option<Isolation> {
+        <P::Node as partita_host::Node>::TASKS?()
     }
 
     fn roles(&self) -> &'static [&'static str] {

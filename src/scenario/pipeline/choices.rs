@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use partita_host::{Ambient, Delivery, End, NodeId};
+use partita_host::{Delivery, End, NodeId};
 use partita_kernel::{Span, Time};
 
 use super::conclude;
@@ -75,9 +75,9 @@ impl Scenario {
     /// # Errors
     /// Fails in the same cases as [`Self::run`].
     pub fn begin(&self, seed: u64, within: Span) -> Result<RunInProgress<'_>, RunError> {
-        if Ambient::is_enabled() {
+        if self.isolation().is_some() {
             return Err(RunError::NotCloneable(
-                "the random state that `partita_std::enable` controls cannot be cloned".to_owned(),
+                "the thread of a run with async nodes or `partita_std::enable` cannot be cloned".to_owned(),
             ));
         }
 

@@ -31,7 +31,7 @@ impl Scenario {
         }
 
         // An error is left to the run itself.
-        Ambient::isolated(seed, || MemoryForecast::by_pilot(scenario, seed)).unwrap_or(least)
+        Ambient::isolated(scenario.isolation(), seed, || MemoryForecast::by_pilot(scenario, seed)).unwrap_or(least)
     }
 
     /// The number of simultaneous runs whose forecasts together stay within the memory limit; at least one.

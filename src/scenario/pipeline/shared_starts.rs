@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use partita_host::{Ambient, EndpointId, FaultId, Simulation, class};
+use partita_host::{EndpointId, FaultId, Simulation, class};
 use partita_kernel::{EventClass, Span, Time};
 use partita_load::Load;
 use serde_json::Value;
@@ -185,7 +185,7 @@ impl StartKey {
 
 /// Async nodes and real processes cannot be cloned, and a user's own node need not be.
 fn can_be_cloned(scenario: &Scenario) -> bool {
-    !scenario.has_processes() && !scenario.may_run_own_code() && !Ambient::is_enabled()
+    !scenario.has_processes() && !scenario.may_run_own_code() && scenario.isolation().is_none()
 }
 
 /// Whether the file lists all faults, and none of them has any effect before its instant.

@@ -6,4 +6,6 @@ compile_error!(
      tests in such a container"
 );
 
+pub(crate) const HAS_HOOKS: bool = false;
+
 pub(crate) const fn seed_futures_select(_: u64) {}

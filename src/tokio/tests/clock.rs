@@ -1,5 +1,7 @@
 //! Time, ticks and determinism.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use partita::explore::check_determinism;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
@@ -129,19 +131,37 @@ fn select_takes_both_branches_and_the_seed_decides() {
     assert!(first == choices(1) && first != choices(2));
 }
 
-#[expect(clippy::disallowed_types, reason = "the planted mistake")]
-async fn hash_order(host: Host<Number>, _: Inbox<Number>) {
-    host.note(format!("{:?}", (0..50).collect::<std::collections::HashSet<_>>()));
+/// Waits for a deadline of the standard library, and notes the time that it took, the wall clock, and the order of a set.
+#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "they are under the seed")]
+async fn uses_std(host: Host<Number>, _: Inbox<Number>) {
+    let start = std::time::Instant::now();
+    while start.elapsed() < ms(500) {
+        sleep(ms(100)).await;
+    }
+
+    let wall = std::time::UNIX_EPOCH.elapsed().unwrap() - Duration::from_nanos(partita_host::WALL_EPOCH_NANOS);
+    host.note(format!("{:?} {wall:?} {:?}", start.elapsed(), (0..50).collect::<std::collections::HashSet<_>>()));
 }
 
-#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "the planted mistake")]
-async fn real_time(host: Host<Number>, _: Inbox<Number>) {
-    host.note(format!("{:?}", std::time::SystemTime::now()));
+/// No test of this process calls `partita_std::enable`.
+#[test]
+fn the_standard_library_is_under_the_seed_only_in_scenarios_with_async_nodes() {
+    let scenario = program(uses_std).scenario(json!({}));
+    let [first, again, other] =
+        [1, 1, 2].map(|seed| notes(&scenario.run(RunOptions { seed, keep_trace: true }).unwrap()).concat());
+    assert!(first.starts_with("500ms 500ms 500ms {") && first == again && first != other, "{first} {again} {other}");
+
+    // Exploration needs a run without a thread of its own.
+    let plain = program(uses_std).scenario(json!({ "services": { "db": { "single": {} } } }));
+    assert!(plain.begin(1, Span::ZERO).is_ok() && scenario.begin(1, Span::ZERO).is_err());
 }
 
 #[test]
-fn the_check_of_determinism_catches_hash_order_and_real_time() {
-    let differs = |scenario: Scenario| check_determinism(&scenario, 1).unwrap().2.is_some();
-    assert!(differs(program(hash_order).scenario(json!({}))) && differs(program(real_time).scenario(json!({}))));
-    assert!(!differs(racing()));
+fn the_check_of_determinism_catches_a_static() {
+    static STARTS: AtomicU64 = AtomicU64::new(0);
+    let counts = program(|host, _| async move { host.note(STARTS.fetch_add(1, Ordering::Relaxed).to_string()) });
+
+    let (run, _, difference) = check_determinism(&counts.scenario(json!({})), 1).unwrap();
+    assert!(difference.is_some() && !partita_report::causes_of_nondeterminism(&run).contains("enable"));
+    assert_eq!(check_determinism(&racing(), 1).unwrap().2, None);
 }

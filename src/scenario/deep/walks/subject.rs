@@ -1,7 +1,7 @@
 //! Whether a design gets walks, and what they know of it.
 
 use partita_check::Expectation;
-use partita_host::{Ambient, NodeId, ReadPreference, Simulation};
+use partita_host::{NodeId, ReadPreference, Simulation};
 use partita_kernel::{Span, Time};
 use partita_store::Tolerance;
 use serde_json::{Value, json};
@@ -127,7 +127,7 @@ impl<'a> Subject<'a> {
 /// Whether a scenario can repeat a walk. Tasks and hooks in glibc need the thread of a run, and an autoscaler its driver.
 fn is_repeatable(base: &Scenario, service: &ServiceSpec) -> bool {
     (2..=MOST_REPLICAS).contains(&service.what.replicas())
-        && !Ambient::is_enabled()
+        && base.isolation().is_none()
         && !service.what.has_tasks()
         && service.operated.scale.is_none()
         && !base.shuffle_ties
