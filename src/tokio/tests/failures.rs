@@ -145,8 +145,8 @@ fn code_that_cannot_be_simulated_is_named_and_gets_no_verdict() {
 }
 
 #[tokio::test]
-async fn a_simulation_inside_a_runtime_is_named() {
-    assert!(explanation(&program(blocks).run(json!({}))).contains("Use #[test]"));
+async fn a_simulation_may_start_inside_a_runtime() {
+    assert_eq!(notes(&program(|host, _| async move { host.note("runs") }).run(json!({}))), ["0s runs"]);
 }
 
 async fn blocks_rarely(host: Host<Number>, inbox: Inbox<Number>) {
