@@ -15,7 +15,7 @@ pub(crate) use without_sockets::*;
 
 #[cfg(not(feature = "net"))]
 mod without_sockets {
-    pub(crate) type UsedSocket = std::convert::Infallible;
+    pub(crate) type UsedSocket = &'static str;
 
     pub(crate) const fn take_used_socket() -> Option<UsedSocket> {
         None
