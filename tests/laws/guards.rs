@@ -1,5 +1,6 @@
 //! Guards act only when they have a reason.
 
+use partita::check::Quantity;
 use partita::kernel::{Span, Time};
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
@@ -27,9 +28,8 @@ fn but(settings: &Json, fields: Json) -> Json {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_guard_that_cannot_trigger_changes_no_operation_and_no_figure() {
-    let idle = |name: &str, settings: &Json| match name {
-        // No run is as long. The epilogue waits for the timeout of a lost call, so a longer one would only be costly.
-        "timeout" => Some(json!("2m")),
+    let idle = |name: &str, settings: &Json, timeout: Span| match name {
+        "timeout" => Some(json!(timeout.to_string())),
         "retry" => Some(but(settings, json!({ "attempts": 1 }))),
         "hedge" => Some(but(settings, json!({ "after": "1h", "on": ["rejected"] }))),
         "circuit_breaker" => Some(but(settings, json!({ "window": "1h", "min_calls": 1_000_000 }))),
@@ -55,8 +55,17 @@ fn a_guard_that_cannot_trigger_changes_no_operation_and_no_figure() {
         // A swarm chooses its faults by the roles of a service, and a circuit breaker has roles.
         let mut file = if file.get("swarm").is_some() { run(&file).resolved } else { file };
         remove(&mut file, &["swarm"]);
-        let (guarded, unguarded) = (with_guards(&file, idle), with_guards(&file, |_, _| None));
-        assert_alike(&run(&guarded), &run(&unguarded), &[]);
+        let unguarded = with_guards(&file, |_, _| None);
+        let plain = run(&unguarded);
+
+        // A call may wait as long as a backlog does. The epilogue waits for the timeout of a lost call, so a longer one would be costly.
+        let waits = plain.figures.iter().filter_map(|figure| match (figure.name, figure.quantity) {
+            ("waited", Quantity::Time(wait)) => Some(wait),
+            _ => None,
+        });
+        let timeout = Span::from_secs(120) + waits.max().unwrap_or_default();
+        let guarded = with_guards(&file, |name, settings| idle(name, settings, timeout));
+        assert_alike(&run(&guarded), &plain, &[]);
         guarded != unguarded
     });
 }

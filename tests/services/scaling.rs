@@ -111,18 +111,24 @@ fn workers(queue: Json, from: Json, steps: Json, scale: Json) -> (Json, Json) {
 }
 
 #[test]
-fn scaling_down_loses_no_message() {
-    // The second job is longer than the 30 s after which an idle replica stops.
-    for (job, duration) in [("2s", "4m"), ("45s", "100s")] {
+fn scaling_down_loses_only_the_jobs_that_outlast_the_grace() {
+    // The default grace is 30 s.
+    for (job, duration, grace, is_kept) in
+        [("2s", "4m", None, true), ("45s", "100s", None, false), ("45s", "100s", Some("1m"), true)]
+    {
         let from = json!({ "queue": "api", "acknowledge": "before", "at_once": if job == "2s" { 1 } else { 20 } });
-        let scale = json!({ "target": { "messages": 1 }, "stabilize_down": "0s", "ready_after": "5s" });
+        let mut scale = json!({ "target": { "messages": 1 }, "stabilize_down": "0s", "ready_after": "5s" });
+        if let Some(grace) = grace {
+            scale["drain"] = json!({ "grace": grace });
+        }
+
         let (services, clients) = workers(json!({}), from, json!([{ "wait": job }, { "call": "db" }]), scale);
         let hypothesis = json!({ "always": [{ "of": "api", "lost_writes": {} }] });
         let run = run(
             &services,
             &json!({ "duration": duration, "settle": "5m", "clients": clients, "hypothesis": hypothesis }),
         );
-        assert_eq!(check(&run, "lost_writes").verdict, Verdict::Holds, "{job}: {:?}", run.checks);
+        assert_eq!(check(&run, "lost_writes").verdict == Verdict::Holds, is_kept, "{job}: {:?}", run.checks);
     }
 }
 
