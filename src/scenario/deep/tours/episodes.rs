@@ -22,6 +22,9 @@ const BILLION: u64 = 1_000_000_000;
 /// An outage of this length outlasts most timeouts and leases in the code of an application.
 const LONG_OUTAGE: Span = Span::from_secs(12);
 
+/// A step of a wall clock by this much ends most leases.
+const LARGEST_CLOCK_STEP: Span = Span::from_secs(60);
+
 /// The length of a crash whose only purpose is the restart.
 pub(super) const REBOOT: Span = Span::from_millis(5);
 
@@ -91,13 +94,11 @@ impl Guide<'_, '_> {
                 let add = Sampler::constant(self.dice.share(SECOND, 50, 2_500));
                 on_links(own, self.others(&[victim]), LinkFault::Latency { ppb: BILLION, factor_ppb: BILLION, add })
             }
-            Attack::WrongClock => {
-                let nanos = self.dice.pick(&[1, -1]) * self.dice.share(SECOND, 500, 60_000).as_nanos() as i64;
-                on_nodes(&[victim], NodeEffect::ClockOffset { nanos })
-            }
             Attack::SlowDisk => on_nodes(&[victim], NodeEffect::Disk(DiskFault::Slow { factor_ppb: 50 * BILLION })),
             Attack::StalledDisk => on_nodes(&[victim], NodeEffect::Disk(DiskFault::Stall)),
-            Attack::FullDisk | Attack::CallerDies | Attack::SecondReplica => unreachable!("it has several faults"),
+            Attack::FullDisk | Attack::CallerDies | Attack::SecondReplica | Attack::WrongClock => {
+                unreachable!("it has several faults")
+            }
             Attack::Deployment => unreachable!("it ends by itself"),
         }
     }
@@ -143,6 +144,29 @@ impl Guide<'_, '_> {
             self.reboot(episode.service, victim, how)?;
         }
         self.end_fault(fault)
+    }
+
+    /// Steps the wall clock of a replica twice in each direction. A first step may only expire what earlier faults have left, such as
+    /// a lock whose holder never learnt of it.
+    pub(super) fn step_clock(&mut self, service: usize) -> Flow {
+        let victim = self.next_replica(service);
+        self.victim = Some(victim);
+        let length = share(self.length(Attack::WrongClock), 500);
+
+        // Three in four steps are the largest, since that trips every timer that a smaller one would.
+        let step = self.dice.share(SECOND, 500, 240_000).min(LARGEST_CLOCK_STEP).as_nanos() as i64;
+        for direction in self.dice.pick(&[[1, -1], [-1, 1]]) {
+            let offset = || on_nodes(&[victim], NodeEffect::ClockOffset { nanos: direction * step });
+            self.burst(OPERATIONS_IN_BURST, BURST)?;
+            let first = self.start_fault(offset())?;
+            self.load_for(length)?;
+
+            let second = self.start_fault(offset())?;
+            self.load_for(length)?;
+            self.end_fault(second)?;
+            self.end_fault(first)?;
+        }
+        Continue(())
     }
 
     pub(super) fn reboot(&mut self, service: usize, victim: NodeId, how: CrashSettings) -> Flow {

@@ -241,6 +241,7 @@ impl Guide<'_, '_> {
             }
             Attack::FullDisk => self.aim(service, Series::ONE_FULL_DISK, u64::MAX),
             Attack::Deployment => self.deploy(service),
+            Attack::WrongClock => self.step_clock(service),
             Attack::CallerDies => self.kill_caller_in_outage(service),
             Attack::SecondReplica => self.take_out_two_replicas(service),
             Attack::Cut
@@ -251,7 +252,6 @@ impl Guide<'_, '_> {
             | Attack::Resets
             | Attack::Delay
             | Attack::PowerLossOfAll
-            | Attack::WrongClock
             | Attack::SlowDisk
             | Attack::StalledDisk => self.hold_fault(episode),
         }
