@@ -81,7 +81,7 @@ const SUGGESTED = [
     ['"always": ["linearizable", "invariants",', '"always": ["li|"', 'linearizable { liveness } serializable'],
     ['"seed": 42,', '"final_reads": |', 'true false .'],
     ['"keys": { "uniform": { "count": 10 } }', 'ke|', 'keys'],
-    ['"poisson": "60/s"', '|', 'constant poisson schedule closed batch note .'],
+    ['"poisson": "60/s"', '|', 'constant poisson schedule log closed batch note .'],
     ['"seed": 42,', '"sweep": { "grid": { "/faults/0/|" } },', '/faults/0/id /faults/0/partition/groups/0/0'],
     ['"seed": 42,', '"parameters": { "rate": 1 }, "sweep": { "grid": { | } },', 'rate /'],
     ['"seed": 42,', '"parameters": { "rate": 1 }, "variants": { "A": { | } },', 'rate .'],

@@ -58,6 +58,7 @@ export const STARTS = [
     [/\/pool$/, 10],
     [/\/times$/, 3],
     [/\/empirical$/, [{ quantile: 0, value: '1ms' }, { quantile: 1, value: '10ms' }]],
+    [/\/samples$/, { values: '1 2 10', unit: 'ms' }],
     [/\/(work|wait|apply|work\/\w+)$/, '2ms'],
     [/\/else_after$/, '1s'],
     [/\/endpoints\/[^/]+$/, { read: 1 }],

@@ -41,7 +41,7 @@ import { roleOf } from './signs.js';
  * @returns {Structure}
  */
 export function structureOf(file, kindOf) {
-    const services = Object.entries(withoutNote(file.services)).map(([name, service]) => partOf(name, service, kindOf(name, service)));
+    const services = Object.entries(withoutNote(file.services)).map(([name, service]) => partOf(name, service, kindOf(name, service), file.parameters));
     const clients = Object.entries(withoutNote(file.clients)).map(([name, settings]) => clientOf(name, settings));
     const parts = [...clients, ...services];
     const isThere = new Set(parts.map(({ at }) => at));
@@ -86,12 +86,13 @@ function withoutNote(value) {
 /** @param {string} name */
 const serviceAt = (name) => `/services/${name}`;
 
-/** @param {string} name @param {any} service @param {{ kind: string, replicas: number }} usual @returns {Part} */
-function partOf(name, service, { kind, replicas }) {
+/** @param {string} name @param {any} service @param {{ kind: string, replicas: number }} usual @param {any} parameters of the file @returns {Part} */
+function partOf(name, service, { kind, replicas }, parameters) {
     const settings = service[kind] ?? {};
     const [at, role] = [serviceAt(name), roleOf(kind)];
     const guards = role === 'handler' ? guardsOf(settings.guards, `${at}/handler/guards`) : [];
-    return { at, name, kind, role, settings, replicas: settings.replicas ?? replicas, shards: service.shards?.count ?? 0, guards };
+    const written = typeof settings.replicas === 'string' ? parameters?.[settings.replicas.slice(1)] : settings.replicas;
+    return { at, name, kind, role, settings, replicas: written ?? replicas, shards: service.shards?.count ?? 0, guards };
 }
 
 /** @param {string} name @param {any} settings @returns {Part} */
