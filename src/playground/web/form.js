@@ -52,7 +52,11 @@ const isObject = (/** @type {any} */ value) => typeof value === 'object' && valu
 
 const pointer = (/** @type {Slot['path']} */ path) => `/${path.join('/')}`;
 
-const fieldsOf = (/** @type {Rule} */ rule) => Object.keys(rule.properties ?? {}).filter((name) => name !== 'note');
+/** The page reads no tables, so a form has no fields that name one, and needs the numbers themselves. */
+const TABLE_FIELDS = ['file', 'separator', 'column'];
+const SERIES_FIELDS = ['values', 'unit'];
+
+const fieldsOf = (/** @type {Rule} */ rule) => Object.keys(rule.properties ?? {}).filter((name) => name !== 'note' && !(rule.properties?.file && TABLE_FIELDS.includes(name)));
 
 const isDuration = (/** @type {Rule} */ rule) => rule.title?.startsWith('duration') ?? false;
 
@@ -191,7 +195,8 @@ export class Form {
     /** Of some fields of an object, shows the main, required and written ones, and offers the others. @param {Slot} slot @param {Rule} rule @param {any} object @param {string[]} names @param {string[] | undefined} main */
     fields(slot, rule, object, names, main) {
         const known = names.filter((name) => rule.properties?.[name]);
-        const isRequired = (/** @type {string} */ name) => rule.required?.includes(name) ?? false;
+        const required = rule.properties?.file && rule.properties.values ? SERIES_FIELDS : (rule.required ?? []);
+        const isRequired = (/** @type {string} */ name) => required.includes(name);
         const isMain = (/** @type {string} */ name) => isRequired(name) || (main ? main.includes(name) : known.length <= MOST_FIELDS);
         /** @type {Pick<Row, 'rows' | 'offers'>} */
         const { rows, offers } = { rows: [], offers: [] };

@@ -36,7 +36,7 @@ import { roleOf } from './signs.js';
 
 /**
  * Reads the parts and calls of a scenario.
- * @param {{ services?: any, clients?: any }} file
+ * @param {{ services?: any, clients?: any, parameters?: any }} file
  * @param {(name: string, service: any) => { kind: string, replicas: number }} kindOf the kind of a service, and its default number of replicas
  * @returns {Structure}
  */
