@@ -1,6 +1,6 @@
 //! The life cycle of replicas, and the decisions of the autoscaler.
 
-use partita::check::{Quantity, Verdict};
+use partita::check::{Class, Quantity, Verdict};
 use serde_json::{Value as Json, json};
 
 use super::{asked, check, figure, of_service, run, share, traced, unanswered};
@@ -113,9 +113,11 @@ fn workers(queue: Json, from: Json, steps: Json, scale: Json) -> (Json, Json) {
 #[test]
 fn scaling_down_loses_only_the_jobs_that_outlast_the_grace() {
     // The default grace is 30 s.
-    for (job, duration, grace, is_kept) in
-        [("2s", "4m", None, true), ("45s", "100s", None, false), ("45s", "100s", Some("1m"), true)]
-    {
+    for (job, duration, grace, verdict) in [
+        ("2s", "4m", None, Verdict::Holds),
+        ("45s", "100s", None, Verdict::Refuted(Class::Safety)),
+        ("45s", "100s", Some("1m"), Verdict::Holds),
+    ] {
         let from = json!({ "queue": "api", "acknowledge": "before", "at_once": if job == "2s" { 1 } else { 20 } });
         let mut scale = json!({ "target": { "messages": 1 }, "stabilize_down": "0s", "ready_after": "5s" });
         if let Some(grace) = grace {
@@ -128,7 +130,7 @@ fn scaling_down_loses_only_the_jobs_that_outlast_the_grace() {
             &services,
             &json!({ "duration": duration, "settle": "5m", "clients": clients, "hypothesis": hypothesis }),
         );
-        assert_eq!(check(&run, "lost_writes").verdict == Verdict::Holds, is_kept, "{job}: {:?}", run.checks);
+        assert_eq!(check(&run, "lost_writes").verdict, verdict, "{job}: {:?}", run.checks);
     }
 }
 
