@@ -79,18 +79,19 @@ impl OutageScan {
     }
 
     pub(super) fn add(&mut self, demand: Demand) {
+        self.pass_answers(demand.due);
+
+        // An answer in the warm-up ends a wait too, but an operation that ends there begins none.
+        if demand.is_answered {
+            self.answers.push(Reverse(demand.end));
+        }
         if demand.end < self.start {
             return;
         }
-        let begin = demand.due.max(self.start);
-        self.pass_answers(begin);
 
         // A fallback may answer at the very instant at which its operation is due.
-        if !demand.is_answered || demand.end > begin {
-            self.waiting_since.get_or_insert(begin);
-        }
-        if demand.is_answered {
-            self.answers.push(Reverse(demand.end));
+        if !demand.is_answered || demand.end > demand.due {
+            self.waiting_since.get_or_insert(demand.due);
         }
         self.last_end = self.last_end.max(Some(demand.end));
     }
@@ -105,7 +106,7 @@ impl OutageScan {
     }
 
     fn end_wait(&mut self, end: Time) {
-        if let Some(begin) = self.waiting_since.take_if(|begin| *begin < end)
+        if let Some(begin) = self.waiting_since.take_if(|begin| *begin < end).map(|begin| begin.max(self.start))
             && end.since(begin) > self.longest.1.since(self.longest.0)
         {
             self.longest = (begin, end);
@@ -117,5 +118,23 @@ impl OutageScan {
         self.pass_answers(Time::MAX);
         self.end_wait(self.last_end?);
         Some(self.longest)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_in_the_warm_up_ends_the_wait_of_a_slower_operation() {
+        // The warm-up ends at 10. One operation takes from 7 to 15, and another is answered at 9 or only at 12.
+        for (other_end, outage) in [(9, [10, 10]), (12, [10, 12])] {
+            let mut scan = OutageScan::new(Time::from_nanos(10));
+            for times in [[7, 15], [8, other_end]] {
+                let [due, end] = times.map(Time::from_nanos);
+                scan.add(Demand { client: 0, is_write: false, due, end, is_answered: true });
+            }
+            assert_eq!(scan.finish(), Some(outage.map(Time::from_nanos).into()));
+        }
     }
 }

@@ -64,7 +64,7 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     };
     let start = Time::ZERO + scenario.warm_up;
     let mut all: Vec<u32> = (0..(operations.len() + overdue.len()) as u32).collect();
-    all.retain(|index| (demand(index).client as usize) < scenario.clients.len() && demand(index).end >= start);
+    all.retain(|index| (demand(index).client as usize) < scenario.clients.len());
     all.arrange_by_key(|index| demand(index).due);
 
     let mut scans = run.folded_outages.clone().unwrap_or_else(|| OutageScans::new(scenario));
@@ -75,6 +75,7 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let mut by_subject = vec![Vec::new(); scans.by_subject.len()];
     let healed = end_of_faults(run);
     if healed.is_some() {
+        all.retain(|index| demand(index).end >= start);
         for index in &all {
             by_subject.get_mut(1 + demand(index).client as usize).into_iter().for_each(|own| own.push(*index));
         }
