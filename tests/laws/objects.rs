@@ -73,7 +73,8 @@ fn an_export_never_contradicts_its_run() {
 
 #[test]
 fn every_lost_or_doubled_write_has_a_reason() {
-    const REASONS: [&str; 13] = [
+    const REASONS: [&str; 14] = [
+        "Its disk is not `persistent`",
         "The primary's disk lost",
         "and was then killed by",
         "It was stored at",

@@ -58,7 +58,9 @@ impl ServiceEvidence<'_> {
             return Some(WriteLoss::Discarded(failover));
         }
         if stored.is_none() && store != Some(self.service) {
-            return self.why_undelivered(id, &way, store);
+            // A write that a failover has discarded may never enter the change feed of its store.
+            let at_source = || self.discarding_failover(id, &write.request, Some(self.source()?));
+            return self.why_undelivered(id, &way, store).or_else(|| at_source().map(WriteLoss::Discarded));
         }
 
         // The value that the store holds now is a rightful successor, and not the cause.

@@ -16,6 +16,7 @@ use crate::explain::facts::load::RepeatKind;
 use crate::explain::facts::messages::MessageCause;
 use crate::explain::facts::requests::Attempt;
 use crate::explain::facts::writes::WriteCause;
+use crate::model::faults::Heal;
 use crate::model::routes::keeps_messages;
 
 /// The furthest point that a write reached on its way to a store.
@@ -169,10 +170,20 @@ impl Diagnosis<'_, '_> {
             }
             WriteStop::Held(serve) | WriteStop::Accepted(serve) => {
                 let span = &explainer.trees.all()[serve];
-                let kill = self.killed_after(span.node, (span.end, lost_by))?;
+                let Some(kill) = self.killed_after(span.node, (span.end, lost_by)) else {
+                    return self.emptied_by_healing(span.node).map(Chain::from);
+                };
                 Some(kill.then(self.lost_on_disk(span.node, span.end)))
             }
         }
+    }
+
+    /// Healing only a core stops the other replicas without any fault, which empties their disks unless those are persistent.
+    fn emptied_by_healing(&self, node: NodeId) -> Option<WriteCause> {
+        let explainer = self.explainer;
+        let scenario = explainer.run.scenario;
+        let is_volatile = !scenario.services[explainer.service(node)?].machine.is_persistent;
+        (is_volatile && scenario.heal == Heal::Core).then(|| WriteCause::VolatileDisk(explainer.owner(node)))
     }
 
     /// Finds why the only replica of a store had lost a write after its restart.
