@@ -168,8 +168,13 @@ fn busy_time_equals_the_work_that_was_done() {
 
             // The work after the load counts either wholly or not at all. The trace lacks that of the epilogue.
             let has_later_work = run.epilogue_events > 0 && busy >= *of_run.start();
+
+            // Probes go on after the last work of the load, where the measurement ends.
+            let service = run.homes[load.node.0 as usize].service.as_ref();
+            let is_probed = service.is_some_and(|name| file["services"][name]["handler"].get("health").is_some());
+            let ends_among_probes = is_probed && (*of_load.start()..=*of_run.end()).contains(&busy);
             assert!(
-                of_load.contains(&busy) || of_run.contains(&busy) || has_later_work,
+                of_load.contains(&busy) || of_run.contains(&busy) || has_later_work || ends_among_probes,
                 "{}: {busy} against {of_load:?} or {of_run:?}",
                 run.name(load.node),
             );

@@ -71,7 +71,11 @@ fn without_faults_scaling_breaks_no_call() {
 fn a_script_of_the_run_replays_it() {
     for_all(|file| {
         let original = shared(file);
-        assert_alike(&run(&partita_scenario::scripted(&original)), &original, &[]);
+
+        // Only a closed loop shows that further operations were wanted while its last one was open.
+        let has_closed_loop = file["clients"].to_string().contains("\"closed\"");
+        let except: &[&str] = if has_closed_loop { &["recovered_after"] } else { &[] };
+        assert_alike(&run(&partita_scenario::scripted(&original)), &original, except);
         true
     });
 }

@@ -3,7 +3,7 @@
 //! The expected values come from the same operations in a run that lasts beyond all their work, and from the history itself.
 
 use partita::scenario::Run;
-use partita_check::{Quantity, Subject, Verdict};
+use partita_check::{Figure, Quantity, Subject, Verdict};
 use partita_kernel::{Draw, Span, SplitMix64, Time};
 use partita_scenario::scripted;
 use serde_json::{Value as Json, json};
@@ -103,6 +103,13 @@ fn background_system(case: u64) -> Json {
     })
 }
 
+/// Probes go on during the silence, and one may wait for the core on which another computes.
+fn has_waits_of_probes(file: &Json, figure: &Figure) -> bool {
+    let Subject::Service(service) = &figure.subject else { return false };
+    let probes = file["services"][service]["handler"]["health"].to_string();
+    matches!(figure.name, "waited" | "most_waiting") && probes.contains("\"work\"")
+}
+
 /// Returns whether the system had work left after its load, and the longer run has finished it.
 fn silence_changes_nothing(file: &Json, silence: Span) -> bool {
     let end_of_load = Time::ZERO + Span::from_millis(duration_millis(file));
@@ -122,7 +129,9 @@ fn silence_changes_nothing(file: &Json, silence: Span) -> bool {
 
     assert_eq!(short.load_operations(), long.load_operations());
     let is_compared = |name| COUNTS_OF_WORK.contains(&name) || OTHER_FIGURES.contains(&name);
-    for figure in short.figures.iter().filter(|figure| is_compared(figure.name)) {
+    for figure in
+        short.figures.iter().filter(|figure| is_compared(figure.name) && !has_waits_of_probes(&file, figure))
+    {
         let same = long.figures.iter().find(|it| (it.name, &it.subject) == (figure.name, &figure.subject));
         assert!(long.figures.contains(figure), "{figure:?} becomes {same:?}");
     }
