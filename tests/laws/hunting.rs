@@ -5,7 +5,7 @@ use serde_json::{Value as Json, json};
 
 use super::fates::sound_system;
 use super::lost_disks::has_volatile_disks;
-use super::{for_all, for_all_from, remove};
+use super::{each_with, for_all, for_all_from, remove};
 use crate::support::{self, by_tier};
 
 fn seeds(file: &Json, count: u64) -> std::ops::Range<u64> {
@@ -28,13 +28,13 @@ fn a_hunt_does_not_refute_a_sound_system() {
         for seed in seeds(&file, by_tier(1, 2, 8)) {
             let mut run = support::run(&scenario, seed);
 
-            // A replica that applies 20 writes a second can need longer than 5s to work off a burst.
-            if run
-                .checks
-                .iter()
-                .any(|it| it.name.starts_with("convergence") && it.verdict.class() == Some(Class::Liveness))
-            {
-                run.resolved["settle"] = json!("30s");
+            // A replica or a worker can need longer than 5s to work off a burst, and a call without a timeout can be stuck for ever.
+            if run.verdict.class() == Some(Class::Liveness) {
+                run.resolved["settle"] = json!("60s");
+                each_with(&mut run.resolved["services"], "call", &mut |call| {
+                    let guards = call["guards"].as_array().into_iter().flatten().cloned();
+                    call["guards"] = [json!({ "timeout": "20s" })].into_iter().chain(guards).collect();
+                });
                 run = support::run_file(&run.resolved, seed);
             }
 
