@@ -116,7 +116,9 @@ fn check_price(price: &Json, [design, out]: [&String; 2]) {
         for cost in price["price"].as_array().expect("costs") {
             let is_same =
                 |it: &&Json| ["name", "client", "service", "phase"].iter().all(|field| it[field] == cost[field]);
-            match figures.as_array().expect("figures").iter().find(is_same) {
+
+            // A run without answers has no share of degraded ones, which a price counts as zero.
+            match figures.as_array().expect("figures").iter().find(is_same).filter(|it| !it["value"].is_null()) {
                 Some(figure) => assert_eq!(figure["value"], cost[side], "{cost} by {command}"),
                 None if ["replicas", "cores", "zones"].iter().any(|name| cost["name"] == *name) => {}
                 None => assert!(cost[side]["count"] == 0 || cost[side]["ratio"] == 0.0, "{cost} by {command}"),
