@@ -292,3 +292,30 @@ fn the_quantiles_of_a_client_and_of_a_kind_are_those_of_all_runs_together() {
         assert!((estimate / expected - 1.0).abs() < 0.002, "{figure}: {estimate} against {expected}");
     }
 }
+
+#[test]
+fn the_quantiles_of_staleness_and_of_notices_are_those_of_all_runs_together() {
+    // Of fewer than 100 values, the p99 is the largest. That holds in each run, and for all runs together.
+    let wait = json!({ "exponential": { "mean": "50ms" } });
+    let client = |operations: Value| json!({ "calls": "api", "arrivals": { "constant": "5/s" }, "operations": operations, "keys": "single" });
+    let steps = json!([{ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "call": "inbox" }] } }]);
+    let folder = folder(
+        "pooled-services",
+        &json!({
+            "services": {
+                "db": { "single": {} }, "inbox": { "queue": { "replies": "notified" } }, "api": { "handler": { "steps": steps } },
+                "workers": { "handler": { "from": { "queue": "inbox" }, "steps": [{ "wait": "200ms" }, { "wait": wait }, { "call": "db" }] } },
+            },
+            "clients": { "reader": client(json!({ "read": 1 })), "writer": client(json!({ "write": 1 })) },
+        }),
+    );
+    folder.run("sweep s.json --seeds 0..8 --out o", 0);
+
+    let figures = table(&folder, "o/figures.csv");
+    for figure in ["api.stale_by_p99_ns", "inbox.notified_p99"] {
+        let of_runs = column(&folder, "o/results.csv", figure);
+        let largest = of_runs.iter().map(|cell| cell.parse::<u64>().unwrap()).max().unwrap() as f64;
+        let estimate: f64 = figures.iter().find(|row| row["figure"] == figure).unwrap()["mean"].parse().unwrap();
+        assert!((estimate / largest - 1.0).abs() < 0.002, "{figure}: {estimate} against {largest}");
+    }
+}

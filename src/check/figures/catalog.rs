@@ -82,9 +82,9 @@ static ROWS: &[FigureSpec] = &[
     row("behind_2_share", Share, Service, Load, End).out_of("judged_reads").showing(Symptom::StaleReads),
     row("behind_3_share", Share, Service, Load, End).out_of("judged_reads").showing(Symptom::StaleReads),
     row("behind_5_share", Share, Service, Load, End).out_of("judged_reads").showing(Symptom::StaleReads),
-    row("stale_by_p50", Time, Service, Load, End).showing(Symptom::StaleReads),
-    row("stale_by_p90", Time, Service, Load, End).showing(Symptom::StaleReads),
-    row("stale_by_p99", Time, Service, Load, End).showing(Symptom::StaleReads),
+    row("stale_by_p50", Time, Service, Load, End).pooled_over_all(500).showing(Symptom::StaleReads),
+    row("stale_by_p90", Time, Service, Load, End).pooled_over_all(900).showing(Symptom::StaleReads),
+    row("stale_by_p99", Time, Service, Load, End).pooled_over_all(990).showing(Symptom::StaleReads),
     // The load of a service or of a shard.
     row("busy", Share, Service, Load, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Busy),
     row("wasted", Share, Service, Load, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Wasted),
@@ -155,8 +155,14 @@ static ROWS: &[FigureSpec] = &[
         .by(Gauge(MESSAGES))
         .costing(Concern::Work)
         .showing(Symptom::AbandonedWork),
-    row("notified_p50", Time, Service, Work, Middle).without_time_suffix().showing(Symptom::Notices),
-    row("notified_p99", Time, Service, Work, Middle).without_time_suffix().showing(Symptom::Notices),
+    row("notified_p50", Time, Service, Work, Middle)
+        .pooled_over_all(500)
+        .without_time_suffix()
+        .showing(Symptom::Notices),
+    row("notified_p99", Time, Service, Work, Middle)
+        .pooled_over_all(990)
+        .without_time_suffix()
+        .showing(Symptom::Notices),
     row("never_notified", Count, Service, Work, Middle).costing(Concern::Work).showing(Symptom::Notices),
     // Consumer groups.
     row(GROUP_LAG, Count, Service, Work, Middle).costing(Concern::Clients).showing(Symptom::Lag).kept_by_host(),

@@ -3,7 +3,7 @@
 use partita_kernel::{Span, Time};
 use partita_load::History;
 
-use super::{Figure, Quantity, Subject, performance};
+use super::{Figure, Population, Quantity, Subject, performance};
 use crate::conflicts::conflicting_reads;
 use crate::metrics::BILLION;
 use crate::staleness::{Freshness, freshness};
@@ -13,13 +13,14 @@ const VISIBLE: u64 = BILLION / 1000 * 999;
 
 /// Returns the figures about one service's data. `history` is that of its clients, `lost` is the number of its lost writes, and
 /// `converged` is the time that its replicas took to agree after the load and the faults had ended. If `warm_up` is given, adds the
-/// distribution of staleness from that time on.
+/// distribution of staleness from that time on, and gives its values to `populations`.
 pub fn service_figures(
     service: &str,
     history: &History,
     lost: usize,
     converged: Quantity,
     warm_up: Option<Time>,
+    populations: &mut Vec<Population>,
 ) -> Vec<Figure> {
     let reads = freshness(history);
     let stale = reads.iter().filter_map(|read| read.stale);
@@ -36,8 +37,13 @@ pub fn service_figures(
         figure("t_visibility_p999", visible.map_or(Quantity::Nothing, Quantity::Time)),
         figure("converged_after", converged),
     ];
-    let distribution = warm_up.into_iter().flat_map(|since| performance::staleness(&reads, history, since));
-    figures.extend(distribution.map(|(name, quantity)| figure(name, quantity)));
+
+    if let Some(since) = warm_up {
+        let (distribution, answered) = performance::staleness(&reads, history, since);
+        figures.extend(distribution.into_iter().map(|(name, quantity)| figure(name, quantity)));
+        let subject = Subject::Service(service.into());
+        populations.push(Population { figure: "stale_by_p50", subject, answered, unanswered: 0 });
+    }
     figures
 }
 
@@ -109,7 +115,7 @@ mod tests {
         let replica =
             |value| Replica { node: "store-0".into(), entries: vec![(Key(0), 1, value)], ..Replica::default() };
         let lost = lost_writes(&history, &LiveReplicas::from_reports(&[replica(Value::Int(1))])).found.len();
-        let figures = service_figures("store", &history, lost, Quantity::Never, None);
+        let figures = service_figures("store", &history, lost, Quantity::Never, None, &mut Vec::new());
         let quantities: Vec<_> = figures.iter().map(|figure| (figure.name, figure.quantity)).collect();
         let expected = [
             ("stale_reads", Quantity::Count(1)),

@@ -36,7 +36,7 @@ impl Figure {
     }
 }
 
-/// The latencies of a part of the operations, from which its quantiles come. A sweep pools them over its runs.
+/// The durations from which some quantiles come, such as the latencies of one client. A sweep pools them over its runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Population {
     /// The name of any of its quantiles, such as `read_latency_p50`.

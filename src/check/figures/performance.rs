@@ -144,8 +144,13 @@ pub fn mean_latency_of<'a>(client: &str, operations: impl Iterator<Item = Counte
     }
 }
 
-/// Returns the distribution of staleness over the reads that were due from `since` on and had a write to see.
-pub(super) fn staleness(reads: &[Freshness], history: &History, since: Time) -> Vec<(&'static str, Quantity)> {
+/// Returns the distribution of staleness over the reads that were due from `since` on and had a write to see: its figures,
+/// and the staleness of the stale reads.
+pub(super) fn staleness(
+    reads: &[Freshness],
+    history: &History,
+    since: Time,
+) -> (Vec<(&'static str, Quantity)>, Latencies) {
     let is_judged = |it: &&Freshness| it.first_write.is_some() && history.operations[it.read].intended >= since;
     let judged = || reads.iter().filter(is_judged);
     let stale_by: Latencies = judged().filter_map(|read| Some(read.stale?.by)).collect();
@@ -155,7 +160,7 @@ pub(super) fn staleness(reads: &[Freshness], history: &History, since: Time) -> 
     let behind = |least: u64| share(judged().filter(|read| read.versions_behind >= least).count());
     quantities.extend(BEHIND.map(|(name, least)| (name, behind(least))));
     quantities.extend(STALE_BY.map(|(name, share)| (name, quantile(&stale_by, share))));
-    quantities
+    (quantities, stale_by)
 }
 
 #[cfg(test)]
@@ -208,7 +213,7 @@ mod tests {
         let history = history(
             "2 r ok 0 1\n1 w1 ok 2 3\n1 w2 ok 4 5\n1 w3 ok 6 7\n2 r ok1 8 9\n3 r ok2 11 12\n4 r ok3 13 14\n4 r ok3 15 16",
         );
-        let found = BTreeMap::from_iter(staleness(&freshness(&history), &history, Time::ZERO));
+        let found = BTreeMap::from_iter(staleness(&freshness(&history), &history, Time::ZERO).0);
         assert_eq!(found[READS], Quantity::Count(4));
         let shares = [STALE_SHARE, "behind_2_share", "behind_3_share"].map(|name| found[name]);
         assert_eq!(shares, [BILLION / 2, BILLION / 4, 0].map(Quantity::Share));

@@ -25,7 +25,7 @@ impl FinishedRun<'_> {
             Vec::new()
         } else if names.iter().all(|name| FigureSpec::named(name).is_some_and(|row| row.is_kept_by_host)) {
             // The shares of waiting requests come last among all figures too.
-            let mut of_host = self.figures_of_host();
+            let mut of_host = self.figures_of_host(&mut Vec::new());
             of_host.arrange_by_key(|figure| figure.name == WAITING_SHARE);
             of_host
         } else {
@@ -35,8 +35,8 @@ impl FinishedRun<'_> {
         figures
     }
 
-    fn figures_of_host(&self) -> Vec<Figure> {
-        let mut figures = measures::figures(&self.load_in(Phase::Always), &self.guards);
+    fn figures_of_host(&self, populations: &mut Vec<Population>) -> Vec<Figure> {
+        let mut figures = measures::figures(&self.load_in(Phase::Always), &self.guards, populations);
         figures.extend(self.worked_life_cycles().figures(self.scenario, self.ending.state(Moment::Worked).at));
         figures
     }
@@ -61,12 +61,12 @@ impl FinishedRun<'_> {
             &mut populations,
         );
         let (waiting_shares, of_host): (Vec<_>, _) =
-            self.figures_of_host().into_iter().partition(|figure| figure.name == WAITING_SHARE);
+            self.figures_of_host(&mut populations).into_iter().partition(|figure| figure.name == WAITING_SHARE);
         figures.extend(of_host);
         figures.extend(endpoints::figures(scenario, recording, windows, &mut populations));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
-            figures.extend(service.figures(|replicas, agree| match &self.settling {
+            figures.extend(service.figures(&mut populations, |replicas, agree| match &self.settling {
                 Some(settling) => settling.converged(
                     place,
                     (replicas, agree),
@@ -89,8 +89,8 @@ impl FinishedRun<'_> {
         // A service for which no store answers has none of the other figures of data.
         for service in services.iter().filter(|it| it.is_called() && it.scope.has_further_writes() && !it.has_data())
         {
-            figures
-                .extend(service.figures(|_, _| Quantity::Nothing).into_iter().filter(|it| it.name == "lost_writes"));
+            let of_data = service.figures(&mut Vec::new(), |_, _| Quantity::Nothing);
+            figures.extend(of_data.into_iter().filter(|it| it.name == "lost_writes"));
         }
 
         figures.extend(waiting_shares);

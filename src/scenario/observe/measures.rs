@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use partita_check::{BILLION, CountedBy, Figure, FigureExtent, FigureSpec, Quantity, Strain, Subject};
+use partita_check::{BILLION, CountedBy, Figure, FigureExtent, FigureSpec, Population, Quantity, Strain, Subject};
 use partita_host::{
     CACHE_HITS, CACHE_MISSES, CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, Request,
     WAITED, WAITING_SHARE, shard_name,
@@ -23,8 +23,8 @@ pub(crate) const SHARE_OF_REQUESTS: &str = "share_of_requests";
 
 type NamedQuantities = Vec<(&'static str, Quantity)>;
 
-/// The figures of all clients and services. `load` has the window of the phase `always`.
-pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure> {
+/// The figures of all clients and services. `load` has the window of the phase `always`. `populations` gets the waits for notices.
+pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse], populations: &mut Vec<Population>) -> Vec<Figure> {
     let (mut figures, mut counts, has_load) = (Vec::new(), Vec::new(), has_load_figures(load));
     let of = |subject: &Subject, quantities: NamedQuantities| -> Vec<Figure> {
         quantities.into_iter().map(|(name, quantity)| Figure { name, subject: subject.clone(), quantity }).collect()
@@ -46,7 +46,7 @@ pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure>
                 &subject,
                 [
                     of_callers(load, (place, None), direct),
-                    of_notices(load, place),
+                    of_notices(load, place, populations),
                     of_load(&loads, load.run.scenario.duration),
                 ]
                 .concat(),
@@ -157,7 +157,7 @@ fn of_callers(load: &LoadWindow<'_>, (service, shard): (usize, Option<u32>), dir
     quantities
 }
 
-fn of_notices(load: &LoadWindow<'_>, service: usize) -> NamedQuantities {
+fn of_notices(load: &LoadWindow<'_>, service: usize, populations: &mut Vec<Population>) -> NamedQuantities {
     if !load.run.scenario.notifies(service) {
         return Vec::new();
     }
@@ -168,6 +168,10 @@ fn of_notices(load: &LoadWindow<'_>, service: usize) -> NamedQuantities {
         rank.map_or(Quantity::Nothing, |rank| notices[rank].map_or(Quantity::Never, Quantity::Time))
     };
     let never = notices.iter().filter(|wait| wait.is_none()).count() as u64;
+
+    let subject = Subject::Service(load.run.scenario.services[service].name.clone());
+    let answered = notices.iter().flatten().copied().collect();
+    populations.push(Population { figure: "notified_p50", subject, answered, unanswered: never });
     vec![("notified_p50", quantile(50)), ("notified_p99", quantile(99)), ("never_notified", Quantity::Count(never))]
 }
 

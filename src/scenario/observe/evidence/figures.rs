@@ -1,16 +1,20 @@
 //! The figures of the data of a service, such as lost writes and stale reads.
 
 use crate::observe::evidence::ServiceEvidence;
-use partita_check::{Expectation, Figure, FigureSpec, LiveReplicas, Quantity, service_figures};
+use partita_check::{Expectation, Figure, FigureSpec, LiveReplicas, Population, Quantity, service_figures};
 use partita_kernel::Time;
 
 impl ServiceEvidence<'_> {
     /// Returns the figures of this service's data. The `converged` callback receives the replicas and whether they agree, and
     /// returns the time to convergence.
-    pub(crate) fn figures(&self, converged: impl FnOnce(&LiveReplicas, bool) -> Quantity) -> Vec<Figure> {
+    pub(crate) fn figures(
+        &self,
+        populations: &mut Vec<Population>,
+        converged: impl FnOnce(&LiveReplicas, bool) -> Quantity,
+    ) -> Vec<Figure> {
         let lost = self.lost_writes();
         if self.parts.is_empty() {
-            self.own_figures(lost, converged, Some(Time::ZERO + self.scenario.warm_up))
+            self.own_figures(lost, converged, Some(Time::ZERO + self.scenario.warm_up), populations)
         } else {
             self.figures_of_parts(lost)
         }
@@ -26,18 +30,22 @@ impl ServiceEvidence<'_> {
         lost: usize,
         converged: impl FnOnce(&LiveReplicas, bool) -> Quantity,
         warm_up: Option<Time>,
+        populations: &mut Vec<Population>,
     ) -> Vec<Figure> {
         let converged =
             |replicas: &LiveReplicas| converged(replicas, replicas.diverged_as_asked(self.history()).is_empty());
         let converged = self.replicas().map_or(Quantity::Nothing, converged);
-        service_figures(self.name, self.history(), lost, converged, warm_up)
+        service_figures(self.name, self.history(), lost, converged, warm_up, populations)
     }
 
     fn figures_of_parts(&self, lost: usize) -> Vec<Figure> {
         // The lost writes are already summed, so only one part brings them in.
         let losses = std::iter::once(lost).chain(std::iter::repeat(0));
-        let of_parts =
-            self.parts.iter().zip(losses).map(|(part, lost)| part.own_figures(lost, |_, _| Quantity::Nothing, None));
+        let of_parts = self
+            .parts
+            .iter()
+            .zip(losses)
+            .map(|(part, lost)| part.own_figures(lost, |_, _| Quantity::Nothing, None, &mut Vec::new()));
         let together = |one: Vec<Figure>, other: Vec<Figure>| one.into_iter().zip(other).map(combined).collect();
         of_parts.reduce(together).unwrap_or_default()
     }
