@@ -383,7 +383,7 @@ impl Tester<'_> {
         }
     }
 
-    /// Replays the kept failures of this test, and returns a warning for each whose run did not reach its end. One that no longer fails
+    /// Replays the kept failures of this test, and returns the warnings about them. One that reaches its end and no longer fails
     /// has passed even if it is inconclusive, because a repair often removes the very answers that a shrunk run depends on.
     fn replay(&self) -> Result<Vec<String>, String> {
         let mut warnings = Vec::new();
@@ -409,7 +409,7 @@ impl Tester<'_> {
                 let story = shrunk_steps(&traced(&scenario, scenario.seed)?) + &self.complaint(&run);
                 return Err(format!("{head}\n\n{story}\n{}", self.commands(&scenario, scenario.seed, Some(&file))?));
             }
-            warnings.extend(self.early_end_warning(&run, &file));
+            self.require_end(&run, &file)?;
             if let Some(mut failure) = scenario.foreign_failure() {
                 failure.depends_only_on_partita &= self.file.is_some();
                 warnings.extend(lost_failures::report(&self.name, (&file, &document), failure, self.environment)?);
@@ -418,7 +418,7 @@ impl Tester<'_> {
         Ok(warnings)
     }
 
-    /// Replays the load and the faults of a kept failure on the current design. Returns a warning if that tests nothing.
+    /// Replays the load and the faults of a kept failure on the current design. Returns a warning if they do not fit it.
     fn replay_on_changed(
         &self,
         tested: &TestedFile,
@@ -455,13 +455,16 @@ impl Tester<'_> {
                 self.commands(&scenario, scenario.seed, None)?
             ));
         }
-        Ok(self.early_end_warning(&run, file))
+        self.require_end(&run, file).map(|()| None)
     }
 
-    fn early_end_warning(&self, run: &Run, file: &Path) -> Option<String> {
-        let warning =
-            || format!("{}: the run of {} stops before its end, so it tests nothing", self.name, file.display());
-        run.ended_early.is_some().then(warning)
+    /// Fails if the replay of a kept failure stops early. A repair that turns a bug into an endless exchange of messages does that.
+    fn require_end(&self, run: &Run, file: &Path) -> Result<(), String> {
+        if run.ended_early.is_none() {
+            return Ok(());
+        }
+        let head = format!("{}: the run of {} stops before its end, so it tests nothing", self.name, file.display());
+        Err(format!("{head}. Remove the cause, or the file.\n\n{}", failed_story(run)))
     }
 
     /// Returns the failure of a run, unless it depends on a load that a hunt of `design` has drawn.

@@ -177,20 +177,21 @@ fn tester<'a>(property: &'a Property, environment: &'a Environment) -> Tester<'a
 fn a_kept_failure_that_no_longer_fails_has_passed_unless_its_run_stops_early() {
     let kept = folder("faded");
     let (property, environment) = (Property::new(Registry::standard()), Environment::default());
-    let warnings = |text: &str| {
+    let replay = |text: &str| {
         let regressions = Regressions::new(kept.clone(), "tester");
         let stamped = text.replacen('{', &format!(r#"{{ "revision": {},"#, partita_scenario::SIMULATION_REVISION), 1);
         regressions.keep(7, &stamped).expect("it is kept");
-        Tester { regressions: Some(regressions), ..tester(&property, &environment) }.replay().expect("no failure")
+        Tester { regressions: Some(regressions), ..tester(&property, &environment) }.replay()
     };
-    assert_eq!(warnings(&UNSYNCED.replace("never", "always")), [""; 0], "it holds");
+    assert_eq!(replay(&UNSYNCED.replace("never", "always")), Ok(Vec::new()), "it holds");
     assert_eq!(
-        warnings(&UNSYNCED.replace("\"read\": 1, \"write\": 1", "\"read\": 1")),
-        [""; 0],
+        replay(&UNSYNCED.replace("\"read\": 1, \"write\": 1", "\"read\": 1")),
+        Ok(Vec::new()),
         "it is inconclusive"
     );
-    let stopped = warnings(&UNSYNCED.replacen('{', r#"{ "limits": { "events": 5 },"#, 1));
-    assert!(stopped.len() == 1 && stopped[0].contains("0000000000000007.json stops before its end"), "{stopped:?}");
+    let stopped =
+        replay(&UNSYNCED.replacen('{', r#"{ "limits": { "events": 5 },"#, 1)).expect_err("it tests nothing");
+    assert!(stopped.contains("0000000000000007.json stops before its end"), "{stopped}");
 }
 
 #[test]
