@@ -20,26 +20,22 @@ pub struct Family {
 pub struct Parameter {
     /// Its key.
     pub name: &'static str,
-    /// Its unit or form.
-    pub unit: &'static str,
     /// Its meaning.
     pub says: &'static str,
 }
 
-pub(super) const fn parameter(name: &'static str, unit: &'static str, says: &'static str) -> Parameter {
-    Parameter { name, unit, says }
+pub(super) const fn parameter(name: &'static str, says: &'static str) -> Parameter {
+    Parameter { name, says }
 }
 
-pub(super) const WHERE: Parameter = parameter("where", "selector", "The nodes that it hits.");
+pub(super) const WHERE: Parameter = parameter("where", "The nodes that it hits.");
 pub(super) const SILENT: Parameter = parameter(
     "silent",
-    "boolean",
     "Whether the host fails silently, as in a power failure. Otherwise it refuses requests and resets the calls \
      that the process had received.",
 );
 pub(super) const DISK_KEEPS: Parameter = parameter(
     "disk_keeps",
-    "`some`, `prefix`, `torn_prefix`, `nothing`, `everything`, `wiped`, or `backup` with a time",
     "What remains of unsynced writes: each 512-byte sector with probability one half (`some`), a random number of \
      the first changes (`prefix`), these with the last one torn at a sector, nothing, or everything, because only \
      the process dies. `wiped` and `backup` also lose synced writes: the disk is empty, or restored from a backup.",
@@ -47,7 +43,6 @@ pub(super) const DISK_KEEPS: Parameter = parameter(
 
 pub(super) const TO: Parameter = parameter(
     "to",
-    "service",
     "The replacement settings: the same kind of service with the same number of replicas, or a `host` with the settings of its \
      machines that change, or both.",
 );

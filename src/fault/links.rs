@@ -59,8 +59,8 @@ pub enum Swizzle {
     Explicit(Vec<Stage>),
 }
 
-const LINKS: Parameter = parameter("links", "links", "The affected links.");
-const SHARE: Parameter = parameter("share", "ratio", "The share of the messages.");
+const LINKS: Parameter = parameter("links", "The affected links.");
+const SHARE: Parameter = parameter("share", "The share of the messages.");
 
 /// The families of faults of links and single messages.
 pub(super) const FAMILIES: &[Family] = &[
@@ -78,14 +78,9 @@ pub(super) const FAMILIES: &[Family] = &[
         parameters: &[
             parameter(
                 "where",
-                "selector",
                 "The candidates: each node is clogged with probability one half, and at least one is.",
             ),
-            parameter(
-                "steps",
-                "list of `node`, `from`, `until`",
-                "Instead of `where`: the clogged nodes and their times.",
-            ),
+            parameter("steps", "Instead of `where`: the clogged nodes and their times."),
         ],
         touches: "messages held",
         elsewhere: "FoundationDB",
@@ -103,10 +98,10 @@ pub(super) const FAMILIES: &[Family] = &[
          chain.",
         parameters: &[
             LINKS,
-            parameter("starts", "ratio", "The probability that a message starts a burst."),
-            parameter("ends", "ratio", "The probability that a message within a burst ends it."),
-            parameter("within", "ratio", "The probability that a message within a burst is lost."),
-            parameter("between", "ratio", "The probability that any other message is lost."),
+            parameter("starts", "The probability that a message starts a burst."),
+            parameter("ends", "The probability that a message within a burst ends it."),
+            parameter("within", "The probability that a message within a burst is lost."),
+            parameter("between", "The probability that any other message is lost."),
         ],
         touches: "messages dropped",
         elsewhere: "netem in part",
@@ -114,14 +109,14 @@ pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "duplication",
         does: "Messages arrive twice, the copy possibly much later. Calls do not: they are connections.",
-        parameters: &[LINKS, SHARE, parameter("after", "distribution", "The delay of the copy after the original.")],
+        parameters: &[LINKS, SHARE, parameter("after", "The delay of the copy after the original.")],
         touches: "messages copied",
         elsewhere: "TigerBeetle, Jepsen, Stateright, AnySystem",
     },
     Family {
         name: "reordering",
         does: "Delays messages, so that later ones overtake them; on a link with `fifo` the later ones wait.",
-        parameters: &[LINKS, SHARE, parameter("within", "duration", "The longest delay; delays are uniform.")],
+        parameters: &[LINKS, SHARE, parameter("within", "The longest delay; delays are uniform.")],
         touches: "messages held back",
         elsewhere: "Jepsen; others through latency",
     },
@@ -133,7 +128,6 @@ pub(super) const FAMILIES: &[Family] = &[
             SHARE,
             parameter(
                 "checksums",
-                "boolean",
                 "Whether damage is detected and the message dropped. Otherwise it arrives damaged, if its protocol says how it can \
                  be damaged.",
             ),
@@ -147,11 +141,10 @@ pub(super) const FAMILIES: &[Family] = &[
         parameters: &[
             LINKS,
             SHARE,
-            parameter("factor", "number from 1", "The factor by which the latency grows; this or `add` is needed."),
-            parameter("add", "distribution", "The additional latency."),
+            parameter("factor", "The factor by which the latency grows; this or `add` is needed."),
+            parameter("add", "The additional latency."),
             parameter(
                 "endpoint",
-                "name",
                 "Delays only the answers to calls of this endpoint, as a slow query does. It needs `add`.",
             ),
         ],
@@ -163,12 +156,8 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Limits the throughput of each link.",
         parameters: &[
             LINKS,
-            parameter("rate", "bytes per second", "The throughput of one link."),
-            parameter(
-                "queue",
-                "duration",
-                "The longest wait, beyond which a message is dropped; by default unlimited.",
-            ),
+            parameter("rate", "The throughput of one link."),
+            parameter("queue", "The longest wait, beyond which a message is dropped; by default unlimited."),
         ],
         touches: "messages delayed or dropped",
         elsewhere: "Jepsen, SimGrid, happysim",
@@ -178,8 +167,8 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Cuts links and heals them repeatedly, beginning with a cut.",
         parameters: &[
             LINKS,
-            parameter("down", "duration", "The length of each cut."),
-            parameter("up", "duration", "The time between two cuts."),
+            parameter("down", "The length of each cut."),
+            parameter("up", "The time between two cuts."),
         ],
         touches: "messages dropped",
         elsewhere: "none as a family",
@@ -188,11 +177,10 @@ pub(super) const FAMILIES: &[Family] = &[
         name: "connections",
         does: "Breaks calls, not messages.",
         parameters: &[
-            parameter("links", "links", "The affected links."),
-            parameter("share", "ratio", "The share of the calls."),
+            parameter("links", "The affected links."),
+            parameter("share", "The share of the calls."),
             parameter(
                 "how",
-                "`refuse`, `reset`, `half_open`",
                 "Refused calls certainly have no effect. With `reset` the callee does its work and the caller only \
                  learns of the reset, also for calls open at the start of the fault. With `half_open` the callee \
                  does its work and the caller waits until it gives up.",
@@ -206,14 +194,9 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "The names of some nodes still point to their old address after a move. Replies to calls arrive, \
          because they return over the connection.",
         parameters: &[
-            parameter(
-                "links",
-                "links",
-                "The links from the nodes that know only the old address to those that have moved.",
-            ),
+            parameter("links", "The links from the nodes that know only the old address to those that have moved."),
             parameter(
                 "old_place",
-                "`empty`, `host`, or `taken_by` with a name",
                 "What is at the old address: nothing, so that messages are lost; a host without the process, which \
                  refuses calls and drops messages; or another node, which handles requests as its own, and \
                  messages if they are of its service.",
@@ -236,23 +219,21 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Loses, delays or duplicates one message. The fault starts and ends with that message, and changes \
                nothing before it.",
         parameters: &[
-            parameter("from", "name", "The sender."),
-            parameter("to", "name", "The receiver."),
+            parameter("from", "The sender."),
+            parameter("to", "The receiver."),
             parameter(
                 "kind",
-                "text",
                 "The kind of message, as the trace names it; for calls `request`, `reply` or an error such as \
                  `refused`. By default any kind.",
             ),
             parameter(
                 "nth",
-                "number from 1",
                 "The number of the matching message, counted from 1 at the start of the run. Lost messages count, \
                  copies made by the network do not.",
             ),
-            parameter("drop", "`true`", "Loses the message."),
-            parameter("delay", "duration", "Instead of `drop`: the additional latency."),
-            parameter("duplicate", "duration", "Instead of `drop`: a copy arrives this long after the original."),
+            parameter("drop", "Loses the message."),
+            parameter("delay", "Instead of `drop`: the additional latency."),
+            parameter("duplicate", "Instead of `drop`: a copy arrives this long after the original."),
         ],
         touches: "the message",
         elsewhere: "Stateright, by exploring",

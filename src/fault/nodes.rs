@@ -87,12 +87,9 @@ pub enum NodeEffect {
     Errors(InjectedErrors),
 }
 
-const SECTORS: Parameter = parameter("share", "ratio", "The share of the sectors.");
-const AFTER: Parameter = parameter(
-    "after",
-    "duration",
-    "The time until a process restarts; at the latest it restarts when the fault ends.",
-);
+const SECTORS: Parameter = parameter("share", "The share of the sectors.");
+const AFTER: Parameter =
+    parameter("after", "The time until a process restarts; at the latest it restarts when the fault ends.");
 
 /// The families of faults that hit nodes at once.
 pub(super) const FAMILIES: &[Family] = &[
@@ -106,7 +103,6 @@ pub(super) const FAMILIES: &[Family] = &[
             DISK_KEEPS,
             parameter(
                 "permanent",
-                "boolean",
                 "Whether the machines are lost for good, with their disks. For `after` and `recovered_after`, such a fault ends when \
                  it starts. Not with `for`, and not for a nemesis.",
             ),
@@ -117,7 +113,7 @@ pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "restart",
         does: "Kills processes and restarts them after a delay.",
-        parameters: &[WHERE, parameter("after", "duration", "How long each process is down."), SILENT, DISK_KEEPS],
+        parameters: &[WHERE, parameter("after", "How long each process is down."), SILENT, DISK_KEEPS],
         touches: "processes killed, messages lost at them",
         elsewhere: "all",
     },
@@ -131,21 +127,21 @@ pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "clock_offset",
         does: "Shifts wall clocks while it lasts.",
-        parameters: &[WHERE, parameter("by", "signed duration", "The shift: ahead, or behind if negative.")],
+        parameters: &[WHERE, parameter("by", "The shift: ahead, or behind if negative.")],
         touches: "clock readings, timers moved",
         elsewhere: "Jepsen",
     },
     Family {
         name: "clock_drift",
         does: "Makes wall and monotonic clocks run fast or slow; the difference that they gain remains.",
-        parameters: &[WHERE, parameter("rate", "ppm or %", "The drift: fast, or slow if negative.")],
+        parameters: &[WHERE, parameter("rate", "The drift: fast, or slow if negative.")],
         touches: "clock readings, timers moved",
         elsewhere: "Jepsen",
     },
     Family {
         name: "clock_step",
         does: "Steps wall clocks once, permanently.",
-        parameters: &[WHERE, parameter("by", "signed duration", "The step: forwards, or backwards if negative.")],
+        parameters: &[WHERE, parameter("by", "The step: forwards, or backwards if negative.")],
         touches: "clock readings, timers moved",
         elsewhere: "Jepsen",
     },
@@ -163,13 +159,9 @@ pub(super) const FAMILIES: &[Family] = &[
                sent. The disk keeps everything.",
         parameters: &[
             WHERE,
-            parameter("on", "`anything`, `start`, `message`, `request`, `timer`, `disk`", "The kind of event."),
-            parameter(
-                "nth",
-                "number from 1",
-                "The interval between panics: every n-th event of this kind kills the process.",
-            ),
-            parameter("times", "number from 1", "The largest number of panics of one process."),
+            parameter("on", "The kind of event."),
+            parameter("nth", "The interval between panics: every n-th event of this kind kills the process."),
+            parameter("times", "The largest number of panics of one process."),
             AFTER,
         ],
         touches: "processes killed, messages lost at them",
@@ -179,7 +171,7 @@ pub(super) const FAMILIES: &[Family] = &[
         name: "memory_limit",
         does: "Kills processes that use too much memory, as they report it (`Context::holds`). The disk keeps \
          everything.",
-        parameters: &[WHERE, parameter("limit", "size", "The memory that a process may use."), AFTER],
+        parameters: &[WHERE, parameter("limit", "The memory that a process may use."), AFTER],
         touches: "processes killed, messages lost at them",
         elsewhere: "Antithesis",
     },
@@ -187,12 +179,8 @@ pub(super) const FAMILIES: &[Family] = &[
         name: "surge",
         does: "Multiplies the load of clients with an open loop (`constant`, `poisson`, `schedule`).",
         parameters: &[
-            parameter("where", "list of names", "The clients."),
-            parameter(
-                "factor",
-                "factor from 1",
-                "The factor, above 1. The additional operations are numbered from 10^9.",
-            ),
+            parameter("where", "The clients."),
+            parameter("factor", "The factor, above 1. The additional operations are numbered from 10^9."),
         ],
         touches: "additional operations",
         elsewhere: "Chaos Toolkit (load generators)",
@@ -203,8 +191,8 @@ pub(super) const FAMILIES: &[Family] = &[
          system.",
         parameters: &[
             WHERE,
-            parameter("name", "name", "The name of the switch."),
-            parameter("on", "boolean", "The position of the switch. It reverts when the fault ends."),
+            parameter("name", "The name of the switch."),
+            parameter("on", "The position of the switch. It reverts when the fault ends."),
         ],
         touches: "requests that take other steps",
         elsewhere: "feature toggles",
@@ -215,13 +203,12 @@ pub(super) const FAMILIES: &[Family] = &[
          the messages that it takes from a queue or topic.",
         parameters: &[
             WHERE,
-            parameter("share", "ratio", "The share of the requests; each attempt is drawn anew."),
+            parameter("share", "The share of the requests; each attempt is drawn anew."),
             parameter(
                 "of",
-                "`reads`, `writes`, `both`, `one_message`",
                 "The requests that may fail. `one_message` is a poison message instead: the next message that a handler takes fails at each delivery.",
             ),
-            parameter("endpoint", "name", "The only endpoint whose requests may fail; by default any."),
+            parameter("endpoint", "The only endpoint whose requests may fail; by default any."),
         ],
         touches: "requests failed",
         elsewhere: "Envoy (fault injection)",
@@ -231,9 +218,9 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Slows machines down: a gray failure.",
         parameters: &[
             WHERE,
-            parameter("cpu", "factor from 1", "The factor for processor time; at least one of the three is above 1."),
-            parameter("disk", "factor from 1", "The factor for disk operations."),
-            parameter("network", "factor from 1", "The factor for the latency of messages in both directions."),
+            parameter("cpu", "The factor for processor time; at least one of the three is above 1."),
+            parameter("disk", "The factor for disk operations."),
+            parameter("network", "The factor for the latency of messages in both directions."),
         ],
         touches: "work, disk operations and messages delayed",
         elsewhere: "FoundationDB (disks), Antithesis",
@@ -257,8 +244,8 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Disk operations fail without an effect.",
         parameters: &[
             WHERE,
-            parameter("of", "`reads`, `writes`, `both`", "The operations that fail."),
-            parameter("share", "ratio", "The share of these operations."),
+            parameter("of", "The operations that fail."),
+            parameter("share", "The share of these operations."),
         ],
         touches: "operations failed",
         elsewhere: "FoundationDB, Turmoil, moonpool",
@@ -268,10 +255,9 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Syncs fail, and the unsynced writes are dropped from the page cache or stay there.",
         parameters: &[
             WHERE,
-            parameter("share", "ratio", "The share of the syncs."),
+            parameter("share", "The share of the syncs."),
             parameter(
                 "drops",
-                "boolean",
                 "Whether the page cache drops the writes of the failed sync. Otherwise a later sync may still make \
                  them durable.",
             ),
@@ -289,7 +275,7 @@ pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "disk_slow",
         does: "Disk operations take longer.",
-        parameters: &[WHERE, parameter("factor", "factor from 1", "The factor, above 1.")],
+        parameters: &[WHERE, parameter("factor", "The factor, above 1.")],
         touches: "operations delayed",
         elsewhere: "FoundationDB, TigerBeetle, moonpool",
     },
@@ -310,7 +296,7 @@ pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "clock_bound",
         does: "Makes wall clocks report this bound on their error, true or not.",
-        parameters: &[WHERE, parameter("bound", "duration", "The reported bound.")],
+        parameters: &[WHERE, parameter("bound", "The reported bound.")],
         touches: "clock readings",
         elsewhere: "none",
     },

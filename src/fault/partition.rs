@@ -70,21 +70,18 @@ pub(super) const FAMILIES: &[Family] = &[Family {
     parameters: &[
         parameter(
             "groups",
-            "list of sides",
             "Two or more sides that cannot reach each other; nodes on no side keep all their links. A node may be \
                  named on one side only. If selectors overlap, it counts for the first.",
         ),
-        parameter("from", "side", "Instead of `groups`: the nodes whose messages are lost on the way to `to`."),
-        parameter("to", "side", "The nodes that `from` does not reach; the other direction works."),
-        parameter("links", "links", "Instead of `groups`: the links to cut."),
+        parameter("from", "Instead of `groups`: the nodes whose messages are lost on the way to `to`."),
+        parameter("to", "The nodes that `from` does not reach; the other direction works."),
+        parameter("links", "Instead of `groups`: the links to cut."),
         parameter(
             "pattern",
-            "`halves`, `split_one`, `majority`, `groups`, `bridge`, `majorities_ring`",
             "Instead of `groups`: a random split of the replicas of a service. Clients keep all their links.",
         ),
         parameter(
             "cut",
-            "`send_and_arrival`, `send`",
             "When a cut link loses a message: if it is cut when the message is sent or arrives, or only if it is \
              cut when the message is sent.",
         ),

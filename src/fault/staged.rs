@@ -85,25 +85,21 @@ pub struct Stage {
     pub until: Span,
 }
 
-const DOWN: Parameter = parameter("down", "duration", "How long each process is down.");
-const EVERY: Parameter =
-    parameter("every", "duration", "The time between the return of one process and the stop of the next.");
+const DOWN: Parameter = parameter("down", "How long each process is down.");
+const EVERY: Parameter = parameter("every", "The time between the return of one process and the stop of the next.");
 const DRAIN: Parameter = parameter(
     "drain",
-    "`delay`, `grace`",
     "Shuts each replica of a handler down gracefully: callers start to learn that it leaves, it serves for `delay`, and then it only \
      finishes its work, at most until `grace`. A real process gets SIGTERM after `delay`. Later turns wait for that. By default the \
      process is killed at once.",
 );
 const MAX_SURGE: Parameter = parameter(
     "max_surge",
-    "count",
     "The number of spare replicas of a handler that start first, and of the replicas that are then replaced at a time. No process is \
      stopped until as many new ones are ready, and the spares leave at the end. By default 0; Kubernetes takes a quarter, rounded up.",
 );
 const STEPS: Parameter = parameter(
     "steps",
-    "list of `node`, `from`, `until`",
     "Instead of `where`: the timetable, as in resolved scenarios. Turns of one node start at least 100 us apart.",
 );
 
@@ -114,8 +110,8 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Kills processes repeatedly, each independently, starting immediately.",
         parameters: &[
             WHERE,
-            parameter("up", "distribution", "The time that a process is up."),
-            parameter("down", "distribution", "The time that a process is down."),
+            parameter("up", "The time that a process is up."),
+            parameter("down", "The time that a process is down."),
             STEPS,
             SILENT,
             DISK_KEEPS,
@@ -128,8 +124,8 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Kills several processes within a short time, as from a common cause; all restart when the fault ends.",
         parameters: &[
             WHERE,
-            parameter("likelihood", "ratio", "The probability that a node is hit."),
-            parameter("within", "duration", "The time within which they die, each at a random instant."),
+            parameter("likelihood", "The probability that a node is hit."),
+            parameter("within", "The time within which they die, each at a random instant."),
             STEPS,
             SILENT,
             DISK_KEEPS,
@@ -157,7 +153,6 @@ pub(super) const FAMILIES: &[Family] = &[
             MAX_SURGE,
             parameter(
                 "wait_for_ready",
-                "boolean",
                 "Whether it goes on only when the restarted process has started and passed its readiness probe, if it has one. It \
                  looks every 100 ms, and `every` counts from then. A process that never gets ready stalls it. By default it does not wait.",
             ),
@@ -173,8 +168,8 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Stops processes repeatedly, each independently, as garbage collection does.",
         parameters: &[
             WHERE,
-            parameter("every", "distribution", "The running time before each pause."),
-            parameter("length", "distribution", "The length of each pause."),
+            parameter("every", "The running time before each pause."),
+            parameter("length", "The length of each pause."),
             STEPS,
         ],
         touches: "work and messages delayed",
@@ -185,8 +180,8 @@ pub(super) const FAMILIES: &[Family] = &[
         does: "Makes wall clocks jump ahead and back repeatedly.",
         parameters: &[
             WHERE,
-            parameter("by", "signed duration", "The shift: ahead, or behind if negative."),
-            parameter("period", "duration", "The time between two jumps."),
+            parameter("by", "The shift: ahead, or behind if negative."),
+            parameter("period", "The time between two jumps."),
             STEPS,
         ],
         touches: "clock readings, timers moved",
