@@ -337,8 +337,8 @@ impl Core {
 
     /// Records the invariants that a node breaks after the current event.
     pub(crate) fn note_breaches(&mut self, node: NodeId, breaches: Vec<Breach>) {
-        let (at, record) = (self.now(), self.moment.record);
-        self.violations.extend(breaches.into_iter().map(|breach| Violation { at, record, node, breach }));
+        let at = self.now();
+        self.violations.extend(breaches.into_iter().map(|breach| Violation { at, node, breach }));
     }
 
     /// Cancels the pending operations of a node's drive in a crash.

@@ -26,8 +26,6 @@ pub enum ElementFate {
 /// An element, and what reads show of it. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SetElement {
-    /// The set.
-    pub key: Key,
     /// The element.
     pub element: i64,
     /// The element's first insertion.
@@ -87,7 +85,6 @@ impl<'h> Life<'h> {
                 (Request::Read { .. }, Outcome::Ok(Value::Nil)) => reads.push((index, &[][..])),
                 (&Request::Insert { element, .. }, outcome) => {
                     let inserted = elements.entry(element).or_insert(SetElement {
-                        key,
                         element,
                         inserted: index,
                         fate: ElementFate::NeverRead,

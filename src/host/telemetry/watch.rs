@@ -240,8 +240,6 @@ pub struct Breach {
 pub struct Violation {
     /// The time of the violation.
     pub at: Time,
-    /// The trace record of the event after which it was detected.
-    pub record: u64,
     /// The replica that was inspected.
     pub node: NodeId,
     /// The violated invariant.

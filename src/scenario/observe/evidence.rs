@@ -514,7 +514,7 @@ fn violations(simulation: &Simulation, service: &str) -> Vec<(&'static str, Stri
     let replicas: Vec<_> = simulation.replicas(service).collect();
     let of_service = simulation.violations().iter().filter(|violation| replicas.contains(&violation.node));
     of_service
-        .map(|Violation { at, node, breach, .. }| {
+        .map(|Violation { at, node, breach }| {
             // The words of an invariant are its author's, with or without a full stop.
             let stop = if breach.explanation.ends_with(['.', '!', '?']) { "" } else { "." };
             (breach.invariant, format!("At {at}, on {}: {}{stop}", simulation.name(*node), breach.explanation))
