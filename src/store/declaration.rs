@@ -1,10 +1,8 @@
 //! The builder with which a kind declares the properties of its service.
 
-use partita_kernel::Span;
-
 use crate::properties::{ServiceFunction, ServiceProperties};
-use crate::protocol::{Dependency, Protocol};
-use crate::queue::{QueueOrder, QueueReplies};
+use crate::protocol::Protocol;
+use crate::queue::QueueReplies;
 
 /// The properties of a service, as [`Protocol::declaration`] returns them.
 ///
@@ -97,35 +95,6 @@ impl Declaration {
     #[must_use]
     pub fn counting(mut self, names: impl IntoIterator<Item = impl Into<String>>) -> Self {
         self.properties.counts.extend(names.into_iter().map(Into::into));
-        self
-    }
-}
-
-// The setters of the built-in queue. The fields of `ServiceProperties` say what they mean.
-impl Declaration {
-    pub(crate) fn tracing_writes(mut self) -> Self {
-        self.properties.traces_writes = true;
-        self
-    }
-
-    pub(crate) fn with_visibility_timeout(mut self, timeout: Span) -> Self {
-        self.properties.visibility_timeout = Some(timeout);
-        self
-    }
-
-    pub(crate) fn keeping_order(mut self, order: QueueOrder) -> Self {
-        self.properties.order = Some(order);
-        self
-    }
-
-    pub(crate) fn redelivering_on_disconnect(mut self, redelivers_on_disconnect: bool) -> Self {
-        self.properties.redelivers_on_disconnect = redelivers_on_disconnect;
-        self
-    }
-
-    pub(crate) fn moving_dead_letters_to(mut self, queue: String) -> Self {
-        self.properties.calls.push(Dependency { service: queue.clone(), attempts: 1, patience: None, attempt: None });
-        self.properties.dead_letters_to = Some(queue);
         self
     }
 }

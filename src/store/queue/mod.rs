@@ -12,7 +12,7 @@ pub(super) mod node;
 pub(super) mod polls;
 pub(super) mod recognised;
 
-use crate::{Crashes, Declaration, Protocol, Tolerance};
+use crate::{Crashes, Declaration, Dependency, Protocol, Tolerance};
 use partita_host::{Birth, NodeId, NodeSet, Request};
 use partita_kernel::Span;
 
@@ -102,17 +102,19 @@ impl Protocol for Queue {
     }
 
     fn declaration(&self) -> Declaration {
-        let declaration = Declaration::of(self)
-            .tracing_writes()
-            .queue(self.replies, self.max_receives)
-            .with_visibility_timeout(self.visibility_timeout)
-            .keeping_order(self.order)
-            .counting([node::DEAD_LETTERS])
-            .redelivering_on_disconnect(self.redelivers_on_disconnect);
-        match &self.dead_letters_to {
-            Some(queue) => declaration.moving_dead_letters_to(queue.clone()),
-            None => declaration,
+        let mut declaration =
+            Declaration::of(self).queue(self.replies, self.max_receives).counting([node::DEAD_LETTERS]);
+
+        let properties = &mut declaration.properties;
+        properties.traces_writes = true;
+        properties.visibility_timeout = Some(self.visibility_timeout);
+        properties.order = Some(self.order);
+        properties.redelivers_on_disconnect = self.redelivers_on_disconnect;
+        if let Some(queue) = &self.dead_letters_to {
+            properties.calls.push(Dependency { service: queue.clone(), attempts: 1, patience: None, attempt: None });
+            properties.dead_letters_to = Some(queue.clone());
         }
+        declaration
     }
 
     fn understands(&self, request: &Request) -> bool {
