@@ -32,7 +32,7 @@ const USUAL_ELECTION: Span = Span::from_secs(1);
 /// A JSON Pointer into a scenario, and the value to put there.
 pub(super) type Edit = (String, Value);
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Setup {
     pub(super) seed: u64,
     pub(super) experiment: Option<Experiment>,
@@ -55,20 +55,8 @@ pub(super) struct Setup {
 
 impl Setup {
     /// Returns a run without a fault and without goals.
-    pub(super) const fn healthy(seed: u64, window: Range<Span>) -> Self {
-        Self {
-            seed,
-            experiment: None,
-            stays: false,
-            is_muted: false,
-            warm_up: window.start,
-            start: window.start,
-            time_to_mask: Span::ZERO,
-            time_to_recover: Span::ZERO,
-            duration: window.end,
-            goals: Vec::new(),
-            edits: Vec::new(),
-        }
+    pub(super) fn healthy(seed: u64, window: Range<Span>) -> Self {
+        Self { seed, warm_up: window.start, start: window.start, duration: window.end, ..Self::default() }
     }
 
     pub(super) fn judging<'g>(mut self, phase: Phase, goals: impl IntoIterator<Item = &'g Goal>) -> Self {

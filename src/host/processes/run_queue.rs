@@ -44,7 +44,7 @@ impl JobEnd {
 }
 
 /// The run queue of one node.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct RunQueue {
     /// How many handlers may be at work at once.
     pub(crate) cores: u32,
@@ -62,16 +62,8 @@ pub(crate) struct RunQueue {
 }
 
 impl RunQueue {
-    pub(crate) const fn new(cores: u32, limit: u32) -> Self {
-        Self {
-            cores,
-            limit,
-            jobs: Vec::new(),
-            pauses: Vec::new(),
-            is_dying: false,
-            waiting: BTreeMap::new(),
-            arrivals: 0,
-        }
+    pub(crate) fn new(cores: u32, limit: u32) -> Self {
+        Self { cores, limit, ..Self::default() }
     }
 
     /// Whether no handler can run now.

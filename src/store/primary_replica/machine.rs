@@ -12,7 +12,7 @@ use crate::raft::{SessionLookup, Sessions};
 use crate::tombstones::{Tombstones, has_element};
 use crate::topic::state::TopicState;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Tables {
     /// The index of the last applied entry.
     pub(super) applied: u64,
@@ -36,15 +36,7 @@ impl Tables {
             ledger.tombstones = Tombstones::switched_off();
         }
         let sessions = settings.deduplicate.then(|| Sessions::new(u32::MAX));
-        Self {
-            applied: 0,
-            objects: BTreeMap::new(),
-            ledger,
-            fences: Fences::default(),
-            sessions,
-            feed: None,
-            published: BTreeMap::new(),
-        }
+        Self { ledger, sessions, ..Self::default() }
     }
 
     pub(super) fn len(&self) -> u64 {

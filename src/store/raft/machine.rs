@@ -15,7 +15,7 @@ use super::queue::QueueState;
 use super::sessions::{SessionLookup, Sessions};
 
 /// The state after applying all entries up to an index.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct StateMachine {
     /// The index of the last entry that was applied.
     applied: u64,
@@ -36,16 +36,7 @@ impl StateMachine {
     /// Returns the state before the first entry. It deduplicates the operations of up to `sessions` sessions; `None` turns that
     /// off.
     pub(super) fn new(sessions: Option<u32>) -> Self {
-        Self {
-            applied: 0,
-            objects: BTreeMap::new(),
-            sessions: sessions.map(Sessions::new),
-            queue: None,
-            locks: None,
-            topic: None,
-            tombstones: Tombstones::default(),
-            fences: Fences::default(),
-        }
+        Self { sessions: sessions.map(Sessions::new), ..Self::default() }
     }
 
     /// Turns the state machine into a queue.

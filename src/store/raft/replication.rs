@@ -20,7 +20,7 @@ use super::{Cx, RaftNode, RaftTimer, Role, points};
 use crate::detailed::Detailed;
 
 /// The state that only a leader has.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Leadership {
     /// The index of this leader's first entry.
     pub(super) first: u64,
@@ -64,14 +64,7 @@ const WINDOW: u64 = 16;
 
 impl Leadership {
     pub(super) fn new(first: u64) -> Self {
-        Self {
-            first,
-            peers: Vec::new(),
-            rounds: Rounds::default(),
-            joining: Vec::new(),
-            transfer: None,
-            has_sent_timeout_now: false,
-        }
+        Self { first, ..Self::default() }
     }
 
     /// Sets the peers to exactly `wanted`. Replication to a new one starts at the index `next`.
