@@ -112,6 +112,13 @@ pub struct ScriptedOperation {
     pub sizes: Option<RequestSizes>,
 }
 
+impl ScriptedOperation {
+    /// Returns an operation that any free session runs with the settings of its client.
+    pub const fn new(number: u64, at: Time, request: Request) -> Self {
+        Self { number, session: None, at, request, answers: None, asks: None, sizes: None }
+    }
+}
+
 /// Why the settings of a load are invalid.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LoadError {

@@ -223,15 +223,7 @@ fn generated(arrivals: Arrivals, keys: Keys) -> Workload {
 
 fn write(number: u64, session: u32, at: u64) -> ScriptedOperation {
     let request = Request::Write { key: Key(number), value: Value::Int(number as i64) };
-    ScriptedOperation {
-        sizes: None,
-        number,
-        session: Some(session),
-        at: millis(at),
-        request,
-        answers: None,
-        asks: None,
-    }
+    ScriptedOperation { session: Some(session), ..ScriptedOperation::new(number, millis(at), request) }
 }
 
 /// Returns these clients, each with the script from the recording as its workload.

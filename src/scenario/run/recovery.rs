@@ -175,15 +175,7 @@ impl Probing {
                     let at = healed + AFTER + apart.times(number);
                     let request = read.request.clone();
                     planned.insert((index, number), Probe { request: request.clone(), object, is_servable });
-                    script.push(ScriptedOperation {
-                        number,
-                        session: None,
-                        at,
-                        request,
-                        answers: None,
-                        asks: None,
-                        sizes: None,
-                    });
+                    script.push(ScriptedOperation::new(number, at, request));
                     of_script.extend(read.endpoint.map(|endpoint| (number, endpoint)));
                 }
             }

@@ -325,16 +325,8 @@ pub(super) fn reader(
         for replica in 0..replicas {
             // Session s first asks replica s modulo the number of replicas.
             let session = u32::try_from(round * READS_AT_ONCE + turn % READS_AT_ONCE).ok()? * replicas + replica;
-            let (number, request) = (operations.len() as u64, Request::Read { key });
-            operations.push(ScriptedOperation {
-                number,
-                session: Some(session),
-                at,
-                request,
-                answers,
-                asks: None,
-                sizes: None,
-            });
+            let read = ScriptedOperation::new(operations.len() as u64, at, Request::Read { key });
+            operations.push(ScriptedOperation { session: Some(session), answers, ..read });
         }
     }
     let (node, settings) = client_settings(scenario, client);
