@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::course::bundled::{Bundled, SCENARIOS};
 use crate::course::topics::TOPICS;
+use partita_kernel::Gather;
 use partita_scenario::{Registry, Scenario};
 
 /// A bundled scenario in the catalogue.
@@ -34,21 +35,21 @@ impl CatalogueEntry {
     /// Returns the kinds of its services.
     fn kinds(&self, registry: &Registry) -> Vec<&str> {
         let services = self.file["services"].as_object().into_iter().flat_map(|services| services.values());
-        distinct(services.flat_map(tags).filter(|tag| registry.names().any(|(kind, _)| kind == *tag)))
+        services.flat_map(tags).filter(|tag| registry.names().any(|(kind, _)| kind == *tag)).distinct()
     }
 
     fn guards(&self) -> Vec<&str> {
         let mut guards = Vec::new();
         add_guards(&self.file["clients"], &mut guards);
         add_guards(&self.file["services"], &mut guards);
-        distinct(guards)
+        guards.into_iter().distinct()
     }
 
     /// Returns the families of its listed faults, and its generators of faults.
     fn faults(&self) -> Vec<&str> {
         let listed = self.file["faults"].as_array().into_iter().flatten().flat_map(tags);
         let generated = tags(&self.file).into_iter().filter(|tag| ["nemesis", "chaos", "swarm"].contains(tag));
-        distinct(listed.chain(generated))
+        listed.chain(generated).distinct()
     }
 
     /// Returns the names of its expectations.
@@ -91,12 +92,6 @@ fn add_guards<'a>(value: &'a Value, guards: &mut Vec<&'a str>) {
     members.chain(value.as_array().into_iter().flatten()).for_each(|inner| add_guards(inner, guards));
 }
 
-/// Returns the names without duplicates, in the order of their first occurrence.
-fn distinct<'a>(names: impl IntoIterator<Item = &'a str>) -> Vec<&'a str> {
-    let mut seen = std::collections::BTreeSet::new();
-    names.into_iter().filter(|name| seen.insert(*name)).collect()
-}
-
 /// A topic with its scenarios.
 pub(super) struct CatalogueTopic {
     pub(super) name: &'static str,
@@ -106,17 +101,13 @@ pub(super) struct CatalogueTopic {
 
 /// Returns all topics. Topics and scenarios are in the order of the bundled list.
 pub(super) fn topics() -> Vec<CatalogueTopic> {
-    let mut topics: Vec<CatalogueTopic> = Vec::new();
-    for entry in SCENARIOS.iter().map(CatalogueEntry::new) {
-        let name = entry.topic();
-        if let Some(topic) = topics.iter_mut().find(|topic| topic.name == name) {
-            topic.entries.push(entry);
-        } else {
-            let description = TOPICS.iter().find(|(known, _)| *known == name).map_or("", |(_, text)| text);
-            topics.push(CatalogueTopic { name, description, entries: vec![entry] });
-        }
-    }
-    topics
+    let groups = SCENARIOS.iter().map(CatalogueEntry::new).groups(|one, other| one.topic() == other.topic());
+    let topics = groups.into_iter().map(|entries| {
+        let name = entries[0].topic();
+        let description = TOPICS.iter().find(|(known, _)| *known == name).map_or("", |(_, text)| text);
+        CatalogueTopic { name, description, entries }
+    });
+    topics.collect()
 }
 
 /// Returns the page `docs/reference/catalogue.md`.

@@ -6,6 +6,7 @@ use clap::{Args, ValueEnum};
 use serde_json::{Value as Json, json};
 
 use partita_check::{Figure, Quantity, Subject};
+use partita_kernel::Gather;
 use partita_scenario::{Connection, Registry, RunOptions, Scenario, SinglePoint, Topology};
 
 use super::files;
@@ -116,14 +117,8 @@ fn grouped<'t, K: PartialEq>(
     calls: impl Iterator<Item = &'t Connection>,
     key: impl Fn(&'t Connection) -> K,
 ) -> Vec<(&'t Connection, usize)> {
-    let mut groups: Vec<(&Connection, usize)> = Vec::new();
-    for call in calls {
-        match groups.iter_mut().find(|(first, _)| key(first) == key(call)) {
-            Some((_, count)) => *count += 1,
-            None => groups.push((call, 1)),
-        }
-    }
-    groups
+    let groups = calls.groups(|one, other| key(one) == key(other));
+    groups.iter().map(|group| (group[0], group.len())).collect()
 }
 
 fn edge(call: &Connection) -> (&str, &str) {

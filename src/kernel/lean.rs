@@ -67,6 +67,32 @@ pub trait Gather: Iterator + Sized {
         all.extend(self);
         all
     }
+
+    /// Collects the first occurrence of each item. It takes quadratic time, so it is for short lists.
+    fn distinct(self) -> Vec<Self::Item>
+    where
+        Self::Item: PartialEq,
+    {
+        let mut items = Vec::new();
+        for item in self {
+            if !items.contains(&item) {
+                items.push(item);
+            }
+        }
+        items
+    }
+
+    /// Adds each item to the first group whose first item `is_alike`, or else to a new group. It takes quadratic time, too.
+    fn groups(self, is_alike: impl Fn(&Self::Item, &Self::Item) -> bool) -> Vec<Vec<Self::Item>> {
+        let mut groups: Vec<Vec<Self::Item>> = Vec::new();
+        for item in self {
+            match groups.iter_mut().find(|group| is_alike(&group[0], &item)) {
+                Some(group) => group.push(item),
+                None => groups.push(vec![item]),
+            }
+        }
+        groups
+    }
 }
 
 impl<I: Iterator> Gather for I {}

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value, json};
 
 use partita_check::{Phase, by_number, counted};
-use partita_kernel::{Span, Time};
+use partita_kernel::{Gather, Span, Time};
 use partita_scenario::{GuardUse, Run};
 
 use super::audience::wrap;
@@ -43,16 +43,10 @@ pub fn document(run: &Run) -> Vec<Value> {
 
 /// Writes what the guards of each service and client did, summed over replicas. Idle guards are left out.
 pub(super) fn lines(text: &mut String, run: &Run, width: usize) {
-    let mut groups: Vec<Vec<&GuardUse>> = Vec::new();
-    for guard in &run.guards {
-        fn place(one: &GuardUse) -> (&str, Option<&str>, u32, u32) {
-            (&one.of, one.calls.as_deref(), one.did.call, one.did.place)
-        }
-        match groups.iter_mut().find(|group| place(group[0]) == place(guard)) {
-            Some(group) => group.push(guard),
-            None => groups.push(vec![guard]),
-        }
+    fn place(one: &GuardUse) -> (&str, Option<&str>, u32, u32) {
+        (&one.of, one.calls.as_deref(), one.did.call, one.did.place)
     }
+    let groups = run.guards.iter().groups(|one, other| place(one) == place(other));
     let mut head = "guards";
     for group in groups {
         let Some(says) = summary(&group) else { continue };

@@ -3,7 +3,7 @@
 use partita_check::finding::{Finding, Text};
 use partita_check::{Phase, Verdict, by_number, counted};
 use partita_explore::needed_faults::{NeededFaults, RepeatOutcome, SufficientSet};
-use partita_kernel::Arrange;
+use partita_kernel::{Arrange, Gather};
 use partita_scenario::{Check, Run};
 
 use super::findings::Printer;
@@ -18,13 +18,7 @@ const NOUNS: [(&str, &str); 2] = [("surge", "added load"), ("switch", "change")]
 pub fn needed_sentences(run: &Run, needed: &[NeededFaults]) -> Vec<String> {
     let mut ordered: Vec<_> = needed.iter().collect();
     ordered.arrange_by_key(|it| run.checks[it.check].verdict != run.verdict);
-    let mut groups: Vec<Vec<&NeededFaults>> = Vec::new();
-    for result in ordered {
-        match groups.iter_mut().find(|group| is_alike(group[0], result)) {
-            Some(group) => group.push(result),
-            None => groups.push(vec![result]),
-        }
-    }
+    let groups = ordered.into_iter().groups(|one, other| is_alike(one, other));
     let failed = run.checks.iter().filter(|check| check.verdict != Verdict::Holds).count();
     let describe = |group: &Vec<&NeededFaults>| {
         let names = || Text::list(group.iter().map(|it| check_name(run, &run.checks[it.check])), usize::MAX);

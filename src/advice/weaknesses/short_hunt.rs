@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use partita_check::{Class, Phase, Verdict};
-use partita_kernel::Span;
+use partita_kernel::{Gather, Span};
 use partita_scenario::settings::design::Concern;
 use partita_scenario::{Needs, Run, RunOptions, Scenario};
 use serde_json::{Value, json};
@@ -36,15 +36,10 @@ pub(super) fn goals(control: &Control) -> Vec<Goal> {
     let hunted: Vec<_> = hunted.map(|expectation| objectives::stated(facts, expectation)).collect();
 
     let goals = control.goals_in(Phase::During).filter(|goal| goal.concern() == Some(Concern::Data));
-    let mut distinct = Vec::new();
-    for goal in goals
+    goals
         .filter(|goal| hunted.contains(goal) || !goal.is_stated() && facts.implied_checks.contains(&goal.written()))
-    {
-        if !distinct.contains(goal) {
-            distinct.push(goal.clone());
-        }
-    }
-    distinct
+        .cloned()
+        .distinct()
 }
 
 /// Returns the names of the services that get faults.

@@ -17,7 +17,7 @@ use crate::finding::{Text, text};
 use crate::linearizable::Budget;
 use crate::sentence::{clause, list};
 use partita_host::{Key, Value};
-use partita_kernel::Arrange;
+use partita_kernel::{Arrange, Gather};
 use partita_load::History;
 
 /// Which session guarantees are to hold.
@@ -358,13 +358,8 @@ impl VisibilityRule<'_> {
             rules.into_iter().filter(|rule| rule.0).for_each(|(_, from, chain)| graph.add(from, chain + prior));
         }
         let way = graph.way(reader, write_of + write).unwrap_or_default();
-        let mut between: Vec<usize> = Vec::new();
-        for node in way.into_iter().filter(|&node| node < writes_of).map(|node| node % count) {
-            if node != reader && node != write && !between.contains(&node) {
-                between.push(node);
-            }
-        }
-        between
+        let nodes = way.into_iter().filter(|&node| node < writes_of).map(|node| node % count);
+        nodes.filter(|&node| node != reader && node != write).distinct()
     }
 
     fn told(&self, way: &[usize]) -> Text {

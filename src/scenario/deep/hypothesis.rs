@@ -2,7 +2,7 @@
 
 use partita_check::Expectation;
 use partita_host::ReadPreference;
-use partita_kernel::Span;
+use partita_kernel::{Gather, Span};
 use partita_store::Promise;
 use serde_json::{Value, json};
 
@@ -67,12 +67,9 @@ pub(super) fn unjudged_checks(base: &Scenario, profile: &SystemProfile) -> Vec<S
 /// Returns the file's expectations that hold under any load and any tolerated faults; without any, the promises of its kinds. The probe
 /// judges these.
 pub(super) fn probed(base: &Scenario, profile: &SystemProfile) -> Vec<Value> {
-    let mut judged = Vec::new();
-    for (written, clause) in base.written_expectations() {
-        if clause.is_judged_under_deep(&base.hypothesis) && !judged.contains(written) {
-            judged.push(written.clone());
-        }
-    }
+    let expectations = base.written_expectations().into_iter();
+    let hunted = expectations.filter(|(_, clause)| clause.is_judged_under_deep(&base.hypothesis));
+    let mut judged = hunted.map(|(written, _)| written.clone()).distinct();
 
     if judged.is_empty() {
         judged = base.service_indices().flat_map(|service| promised(base, service)).collect();

@@ -74,17 +74,11 @@ impl<'a> NestedObject<'a> {
 
     /// The fields that at least three kinds have in common.
     fn shared(&self) -> FieldsByName<'a> {
-        let mut found: Vec<(&str, Field<'_>, usize)> = Vec::new();
-        for (_, (kind, _)) in self.fields().filter(|(name, _)| self.is_kind(name)) {
-            for (name, field) in inner(kind).iter().flat_map(NestedObject::fields) {
-                match found.iter_mut().find(|(other, of, _)| *other == name && *of == field) {
-                    Some((.., count)) => *count += 1,
-                    None => found.push((name, field, 1)),
-                }
-            }
-        }
-        found.arrange_by_key(|(.., count)| *count);
-        found.into_iter().filter(|(.., count)| *count > 2).map(|(name, field, _)| (name, field)).gather()
+        let kinds = self.fields().filter(|(name, _)| self.is_kind(name));
+        let fields = kinds.filter_map(|(_, (kind, _))| inner(kind)).flat_map(|object| object.fields());
+        let mut occurrences = fields.groups(|one, other| one == other);
+        occurrences.arrange_by_key(Vec::len);
+        occurrences.iter().filter(|group| group.len() > 2).map(|group| group[0]).gather()
     }
 
     /// Counts the table rows that the object's fields need, excluding the `known` fields.

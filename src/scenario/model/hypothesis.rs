@@ -1,7 +1,7 @@
 //! The expectations of a scenario, with their phases and subjects.
 
 use partita_check::{Expectation, Phase};
-use partita_kernel::Span;
+use partita_kernel::{Gather, Span};
 
 use crate::model::descriptor::{Descriptor, JudgedBy, NeededEvidence};
 use crate::reader::input::Spanned;
@@ -110,16 +110,13 @@ impl Hypothesis {
 
     /// Returns the names of the expectations that the deep search does not judge.
     pub(crate) fn set_aside_under_deep(&self) -> Vec<String> {
-        let mut names = Vec::new();
-        for clause in self.clauses().iter().filter(|clause| !clause.is_judged_under_deep(self)) {
+        let set_aside = self.clauses().iter().filter(|clause| !clause.is_judged_under_deep(self));
+        let names = set_aside.map(|clause| {
             let phase =
                 if clause.what.depends_on_load { String::new() } else { format!(" ({})", clause.phase.name()) };
-            let name = format!("{}{phase}", clause.name());
-            if !names.contains(&name) {
-                names.push(name);
-            }
-        }
-        names
+            format!("{}{phase}", clause.name())
+        });
+        names.distinct()
     }
 
     pub(crate) fn has_any_for_deep(&self) -> bool {

@@ -2,6 +2,7 @@
 
 use partita_fault::{Effect, NodeEffect, Selector, Which};
 use partita_host::{CrashKeeps, DiskFault};
+use partita_kernel::Gather;
 use partita_store::ExternalService;
 use partita_store::commands::CommandKind;
 
@@ -41,13 +42,7 @@ impl Scenario {
 
     /// Returns the service and the command of each such expectation, without repeats.
     pub(crate) fn tests(&self) -> Vec<(&str, &str)> {
-        let mut tests = Vec::new();
-        for test in self.hypothesis.clauses().iter().filter_map(|clause| self.test_of(clause)) {
-            if !tests.contains(&test) {
-                tests.push(test);
-            }
-        }
-        tests
+        self.hypothesis.clauses().iter().filter_map(|clause| self.test_of(clause)).distinct()
     }
 
     /// Returns the kinds of the commands that the operations of a client may start.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use partita_host::{EndpointId, Request};
-use partita_kernel::{Span, Time};
+use partita_kernel::{Gather, Span, Time};
 use partita_load::{Arrivals, Workload};
 use partita_store::{CallSelection, RoutedRequest};
 
@@ -141,17 +141,12 @@ fn selectors(scenario: &Scenario, client: &ClientSpec, operations: &[RoutedReque
         return vec![FlowSelector::All];
     }
 
-    let mut selectors = Vec::new();
-    for operation in operations {
-        let selector = match operation.endpoint {
-            Some(id) => FlowSelector::Endpoint(scenario.endpoint_name(id).to_owned(), id),
-            None if FlowSelector::Reads.selects(&operation.request, None) => FlowSelector::Reads,
-            None => FlowSelector::Writes,
-        };
-        if !selectors.contains(&selector) {
-            selectors.push(selector);
-        }
-    }
+    let selector_of = |operation: &RoutedRequest| match operation.endpoint {
+        Some(id) => FlowSelector::Endpoint(scenario.endpoint_name(id).to_owned(), id),
+        None if FlowSelector::Reads.selects(&operation.request, None) => FlowSelector::Reads,
+        None => FlowSelector::Writes,
+    };
+    let selectors = operations.iter().map(selector_of).distinct();
 
     match selectors[..] {
         [FlowSelector::Reads | FlowSelector::Writes] => vec![FlowSelector::All],
