@@ -40,7 +40,11 @@ pub(super) fn value(number: i64) -> Value {
 /// belong to the client `s` and are numbered in line order.
 pub(super) fn history(text: &str) -> History {
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-    let mut operations: Vec<Operation> = lines.enumerate().map(|(number, line)| operation(number, line)).collect();
+    history_of(lines.enumerate().map(|(number, line)| operation(number, line)).collect())
+}
+
+/// Returns the history of a client `s` with these operations, in the order of their invocation.
+pub(super) fn history_of(mut operations: Vec<Operation>) -> History {
     operations.sort_by_key(|operation| (operation.invoked, operation.number));
     History { clients: vec!["s".into()], operations }
 }
@@ -74,17 +78,8 @@ fn operation(number: usize, line: &str) -> Operation {
         _ if answer.starts_with("ok") => Outcome::Ok(found(&answer[2..])),
         _ => Outcome::No(found(answer.strip_prefix("no").expect(line))),
     };
-    let at = |text: &str| if text == "-" { Time::MAX } else { Time::from_nanos(int(text) as u64 * 1_000_000_000) };
-    Operation {
-        client: 0,
-        number: number as u64,
-        session: int(session) as u64,
-        request,
-        intended: at(from),
-        invoked: at(from),
-        completed: at(to),
-        outcome,
-    }
+    let at = |text: &str| if text == "-" { u64::MAX } else { int(text) as u64 * 1_000_000_000 };
+    performed(number as u64, int(session) as u64, request, [at(from), at(to)], outcome)
 }
 
 /// Returns an operation of the first client that started on time. The `period` is in nanoseconds.
@@ -240,21 +235,14 @@ pub(super) fn perform_on(draws: &[Draw], unique: bool, kind: InferredKind) -> Hi
         if draw.outcome == 0 {
             session_name.insert(draw.session, session + 100);
         }
-        let invoked = Time::from_nanos(from);
-        let outcome = Outcome::Info("timeout".into());
-        let completed = Time::from_nanos(*now);
-        let number = number as u64;
-        let operation =
-            Operation { client: 0, number, session, request, intended: invoked, invoked, completed, outcome };
+        let operation = performed(number as u64, session, request, [from, *now], Outcome::Info("timeout".into()));
         let late = if draw.outcome == 0 { 1_000 } else { draw.length * 100 };
         planned.push((from * 100 + late * draw.point / 100, draw, operation));
     }
     planned.sort_by_key(|(point, _, operation)| (*point, operation.number));
     let mut states: BTreeMap<Key, Value> = BTreeMap::new();
     let take_effect = |(_, draw, operation): (u64, &Draw, Operation)| answer(&mut states, draw, first, operation);
-    let mut operations: Vec<Operation> = planned.into_iter().map(take_effect).collect();
-    operations.sort_by_key(|operation| (operation.invoked, operation.number));
-    History { clients: vec!["s".into()], operations }
+    history_of(planned.into_iter().map(take_effect).collect())
 }
 
 fn answer(states: &mut BTreeMap<Key, Value>, draw: &Draw, first: i64, mut operation: Operation) -> Operation {

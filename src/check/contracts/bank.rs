@@ -125,8 +125,7 @@ impl BankReport {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use partita_kernel::Time;
-    use partita_load::Operation;
+    use crate::testing::performed;
 
     /// Builds a history of consecutive reads from their accounts and balances. `None` is a missing balance.
     fn history(reads: &[&[(u64, Option<i64>)]]) -> History {
@@ -134,9 +133,8 @@ mod tests {
             let request =
                 Request::Transaction(read.iter().map(|&(key, _)| Request::Read { key: Key(key) }).collect());
             let found = read.iter().map(|(_, balance)| balance.map_or(Value::Nil, Value::Int)).collect();
-            let [invoked, completed] = [2 * number, 2 * number + 1].map(Time::from_nanos);
             let outcome = Outcome::Ok(Value::Answers(found));
-            Operation { client: 0, number, session: 0, request, intended: invoked, invoked, completed, outcome }
+            performed(number, 0, request, [2 * number, 2 * number + 1], outcome)
         };
         History { clients: vec!["t".into()], operations: (0..).zip(reads).map(operation).collect() }
     }

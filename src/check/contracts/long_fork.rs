@@ -92,8 +92,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::testing::cases;
-    use partita_kernel::Time;
+    use crate::testing::{cases, performed};
 
     /// Builds a history of consecutive transactions. `r1+2-` finds register 1 written and 2 unwritten; `w1` writes
     /// register 1.
@@ -111,9 +110,8 @@ mod tests {
                 true => Request::Transaction(keys.map(|key| Request::Read { key }).collect()),
                 false => Request::Transaction(keys.map(|key| Request::Write { key, value: Value::Int(1) }).collect()),
             };
-            let [invoked, completed] = [2 * number, 2 * number + 1].map(Time::from_nanos);
             let outcome = Outcome::Ok(Value::Answers(seen.collect()));
-            Operation { client: 0, number, session: 0, request, intended: invoked, invoked, completed, outcome }
+            performed(number, 0, request, [2 * number, 2 * number + 1], outcome)
         };
         History { clients: vec!["t".into()], operations: (0..).zip(transactions).map(operation).collect() }
     }

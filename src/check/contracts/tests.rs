@@ -4,9 +4,8 @@ use super::*;
 use crate::final_state::Replica;
 use crate::models::{Counter, QueueModel};
 use crate::precedence::precedes;
-use crate::testing::{brute_force, cases, history};
+use crate::testing::{brute_force, cases, history, history_of, performed};
 use partita_host::{Key, Request, Value};
-use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
 
 const ALL: fn(usize) -> bool = |_| true;
@@ -174,13 +173,9 @@ fn arbitrary(draws: &[Draw], request: fn(u8, i64) -> Request) -> History {
             (Request::Dequeue { .. } | Request::Read { .. }, _) => Outcome::Ok(Value::Int(parameter)),
             _ => Outcome::Ok(Value::Nil),
         };
-        let [invoked, completed] = [from, from + length].map(Time::from_nanos);
-        let number = number as u64;
-        Operation { client: 0, number, session: name, request, intended: invoked, invoked, completed, outcome }
+        performed(number as u64, name, request, [from, from + length], outcome)
     };
-    let mut operations: Vec<Operation> = draws.iter().enumerate().map(operation).collect();
-    operations.sort_by_key(|operation| (operation.invoked, operation.number));
-    History { clients: vec!["s".into()], operations }
+    history_of(draws.iter().enumerate().map(operation).collect())
 }
 
 fn draws(sizes: std::ops::Range<usize>) -> impl Strategy<Value = Vec<Draw>> {

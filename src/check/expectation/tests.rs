@@ -48,6 +48,12 @@ fn judge(expectation: &Expectation, phase: Phase, history: &History, replicas: &
     expectation.judge(phase, &evidence(history, &windows(), replicas))
 }
 
+#[track_caller]
+fn assert_finding(finding: &Finding, verdict: Verdict, observed: &str) {
+    let found = finding.observed.to_string();
+    assert_eq!((finding.verdict, found.as_str()), (verdict, observed), "{}", finding.explanation);
+}
+
 /// One operation in each window, repeated, of which the first `unanswered` fail.
 fn many(each: u64, unanswered: u64) -> History {
     let one = history("1 w1 ok 0 0").operations.remove(0);
@@ -64,13 +70,7 @@ fn many(each: u64, unanswered: u64) -> History {
 #[test]
 fn availability_and_latency_are_judged_by_window() {
     let check = |expectation: &Expectation, phase: Phase, history: &History, expected: Verdict, observed: &str| {
-        let check = judge(expectation, phase, history, &[]);
-        assert_eq!(
-            (check.verdict, check.observed.to_string().as_str()),
-            (expected, observed),
-            "{}",
-            check.explanation
-        );
+        assert_finding(&judge(expectation, phase, history, &[]), expected, observed);
     };
     let availability = Expectation::Availability { at_least: 990_000_000 };
     check(&availability, Phase::During, &many(100, 1), Verdict::Holds, "99% (99 of 100)");
@@ -190,12 +190,10 @@ fn a_check_says_what_was_asked_and_names_its_operations() {
 #[test]
 fn weaker_models_are_judged_and_never_vacuously() {
     let check = |model: Consistency, text: &str, expected: Verdict, observed: &str| {
-        let check = judge(&Expectation::Consistent(model), Phase::Always, &history(text), &[]);
-        assert_eq!(
-            (check.verdict, check.observed.to_string().as_str()),
-            (expected, observed),
-            "{}",
-            check.explanation
+        assert_finding(
+            &judge(&Expectation::Consistent(model), Phase::Always, &history(text), &[]),
+            expected,
+            observed,
         );
     };
     let refuted = Verdict::Refuted(Class::Safety);

@@ -174,18 +174,17 @@ mod tests {
         Quantity::Time(Span::from_secs(seconds))
     }
 
+    fn figures_of(history: &History, windows: &Windows) -> Vec<Figure> {
+        performance_figures(&Metrics::of(history, windows, Phase::Always), (history, &[]), windows, &mut Vec::new())
+    }
+
     #[test]
     fn throughput_counts_by_completion_and_latency_only_answers() {
         // The first operation is in the warm-up but ends after it, and the last ends after the window.
         let history = history("1 w1 ok 0 3\n2 r ok1 4 5\n3 r info 5 6\n4 w2 ok 6 9\n5 r ok2 10 15");
         let at = |seconds| Time::ZERO + Span::from_secs(seconds);
         let windows = Windows::new(at(2), at(12), &[], Span::ZERO);
-        let figures = performance_figures(
-            &Metrics::of(&history, &windows, Phase::Always),
-            (&history, &[]),
-            &windows,
-            &mut Vec::new(),
-        );
+        let figures = figures_of(&history, &windows);
         let of = |name: &str| figures.iter().find(|figure| figure.name == name).expect("a figure").quantity;
         assert_eq!(of(THROUGHPUT), Quantity::Share(3 * BILLION / 10));
         assert_eq!([MEAN, "answered_latency_p50", "answered_latency_p99"].map(of), [3, 3, 5].map(seconds));
@@ -199,12 +198,7 @@ mod tests {
     fn throughput_counts_one_end_of_its_window() {
         let history = history("1 w1 ok 0 2\n1 w2 ok 2 4\n1 w3 ok 4 6");
         let windows = Windows::new(Time::ZERO + Span::from_secs(2), Time::ZERO + Span::from_secs(6), &[], Span::ZERO);
-        let figures = performance_figures(
-            &Metrics::of(&history, &windows, Phase::Always),
-            (&history, &[]),
-            &windows,
-            &mut Vec::new(),
-        );
+        let figures = figures_of(&history, &windows);
         assert_eq!((figures[0].name, figures[0].quantity), (THROUGHPUT, Quantity::Share(BILLION / 2)));
     }
 

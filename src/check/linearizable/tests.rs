@@ -2,7 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::StateEffect;
-use crate::testing::{brute_force, cases, draws, history, of_plain_operations, perform, performed};
+use crate::testing::{brute_force, cases, draws, history, history_of, of_plain_operations, perform, performed};
 use partita_host::Value;
 use partita_kernel::{Span, Time};
 use partita_load::Operation;
@@ -398,8 +398,7 @@ pub(super) fn atomic(length: u64, sessions: u64, unknown_every: u64) -> History 
         let session = if is_unknown { number + 1_000 } else { session };
         operations.push(performed(number, session, request, [from, to], outcome));
     }
-    operations.sort_by_key(|operation| (operation.invoked, operation.number));
-    History { clients: vec!["s".into()], operations }
+    history_of(operations)
 }
 
 #[test]

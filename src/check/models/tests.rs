@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::model::{Contradiction, Model, TypedDecision};
-use crate::testing::{brute_force, cases, history, is_judged_as_by_brute_force, performed};
+use crate::testing::{brute_force, cases, history, history_of, is_judged_as_by_brute_force, performed};
 use crate::{Budget, Linearizability, Refutation, Register, linearizable, queue_contract};
 use partita_host::{Key, Request, Value};
 use partita_kernel::Time;
@@ -279,9 +279,7 @@ pub(crate) fn perform<M: Model>(
     request: fn(u8, i64) -> Request,
     answers: fn(&Request) -> Vec<Outcome>,
 ) -> History {
-    let mut operations = perform_in_order(model, draws, request, answers);
-    operations.sort_by_key(|operation| (operation.invoked, operation.number));
-    History { clients: vec!["s".into()], operations }
+    history_of(perform_in_order(model, draws, request, answers))
 }
 
 /// Like `perform`, and also gives the order in which the operations took effect.
@@ -504,8 +502,7 @@ fn drained(
         let found: Vec<Value> = elements.chain(ends_empty.then_some(Value::Nil)).collect();
         found.into_iter().for_each(|found| add(session, from, length, take.clone(), Outcome::Ok(found)));
     }
-    operations.sort_by_key(|operation| (operation.invoked, operation.number));
-    History { clients: vec!["s".into()], operations }
+    history_of(operations)
 }
 
 /// A model's generator of random requests, and its possible answers to each.
