@@ -245,6 +245,16 @@ mod tests {
     use super::*;
     use partita_kernel::{Draw, SplitMix64};
 
+    /// Returns observations with the mean 0, each of which keeps 80% of the one before.
+    fn correlated_series(draws: &mut SplitMix64, length: usize) -> Vec<f64> {
+        let mut last = 0.0;
+        let next = |_| {
+            last = 0.8 * last + draws.below(1_001) as f64 - 500.0;
+            last
+        };
+        (0..length).map(next).collect()
+    }
+
     fn close(a: f64, b: f64, tolerance: f64) {
         assert!((a - b).abs() <= tolerance, "{a} is not {b}");
     }
@@ -315,12 +325,7 @@ mod tests {
         let mut draws = SplitMix64::new(9);
         let (mut batched, mut naive) = (0, 0);
         for _ in 0..1_000 {
-            let mut last = 0.0;
-            let mut next = || {
-                last = 0.8 * last + draws.below(1_001) as f64 - 500.0;
-                last
-            };
-            let series: Vec<f64> = (0..2_000).map(|_| next()).collect();
+            let series = correlated_series(&mut draws, 2_000);
             let (value, error) = batch_means(&series).unwrap();
             let covers = |estimate: Estimate| u32::from(estimate.low <= 0.0 && 0.0 <= estimate.high);
             batched += covers(batch_interval(value, error, 0.9));
@@ -364,12 +369,7 @@ mod tests {
         let mut draws = SplitMix64::new(4);
         let mut covered = 0;
         for _ in 0..1_000 {
-            let mut last = 0.0;
-            let mut next = || {
-                last = 0.8 * last + draws.below(1_001) as f64 - 500.0;
-                last
-            };
-            let series: Vec<f64> = (0..420).map(|_| next()).collect();
+            let series = correlated_series(&mut draws, 420);
             let (value, error) = batch_means(&series[20..]).unwrap();
             let estimate = batch_interval(value, error, 0.95);
             covered += u32::from(estimate.low <= 0.0 && 0.0 <= estimate.high);
