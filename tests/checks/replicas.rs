@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use partita::check::{Check, Verdict};
 use partita::prelude::*;
-use partita::scenario::{Run, Scenario};
+use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use crate::support::{self, CopiesOf, extended};
@@ -52,9 +52,7 @@ fn registry() -> Registry {
 /// Five seconds of a scenario with these parts besides.
 fn run_parts(parts: &Json) -> Run {
     let value = extended(json!({ "version": 1, "title": "Replicas", "duration": "5s" }), parts);
-    let scenario = Scenario::parse("replicas", value.to_string().as_bytes(), &registry());
-    let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
-    support::run(&scenario, 3)
+    support::run(&support::read_with(&value, &registry()), 3)
 }
 
 fn judged(run: &Run) -> Vec<(&str, Verdict)> {

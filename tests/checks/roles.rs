@@ -1,10 +1,9 @@
 //! How many replicas are in a role together: read from what they declare, whatever their kind.
 
 use partita::check::{Class, Verdict};
-use partita::scenario::{Registry, Scenario};
 use serde_json::{Value, json};
 
-use crate::support;
+use crate::support::{assert_says, run_file, try_read};
 
 /// Raft under a fault, and what is expected of its roles.
 fn scenario(services: &Value, fault: &Value, expected: &Value) -> Value {
@@ -37,10 +36,7 @@ fn who_is_in_a_role_together_is_found() {
     let crash = json!([{ "crash": { "where": leader, "at": "3s", "for": "3s" } }]);
     let refuted = Verdict::Refuted(Class::Safety);
     let check = |services: &Value, fault: &Value, expected: Value, found: &[(&str, Verdict)]| {
-        let value = scenario(services, fault, &json!([expected]));
-        let scenario = Scenario::parse("roles", value.to_string().as_bytes(), &Registry::standard());
-        let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
-        let run = support::run(&scenario, 1);
+        let run = run_file(&scenario(services, fault, &json!([expected])), 1);
         let checks: Vec<_> = run.checks.iter().filter(|check| check.name.starts_with("in_role")).collect();
         let verdicts: Vec<_> = checks.iter().map(|check| (check.name.as_str(), check.verdict)).collect();
         assert_eq!(verdicts, found, "{checks:#?}");
@@ -64,9 +60,7 @@ fn who_is_in_a_role_together_is_found() {
 fn a_role_that_no_kind_declares_is_a_mistake() {
     let check = |role: &str, at_most: u64, per: &str, says: &[&str]| {
         let value = scenario(&json!({ "store": { "raft": {} } }), &json!([]), &json!([in_role(role, at_most, per)]));
-        let problems = Scenario::parse("roles", value.to_string().as_bytes(), &Registry::standard()).err();
-        let problems = problems.expect("a problem").to_string();
-        assert!(says.iter().all(|says| problems.contains(says)), "{problems}");
+        assert_says(&try_read(&value).err().expect("a problem"), says);
     };
     let all = "roles: candidate, follower, leader, pre_candidate";
     check("leder", 1, "epoch", &["no role is named \"leder\"", "did you mean \"leader\"?", all]);

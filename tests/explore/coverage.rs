@@ -4,14 +4,10 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use partita_explore::{Coverage, Detail, Row};
-use partita_scenario::{Aspect, Covered, Registry, Scenario};
+use partita_scenario::{Aspect, Registry, Scenario};
 use serde_json::{Value, json};
 
-use crate::support::{files_with_extension, read, run};
-
-fn covered(scenario: &Scenario, seed: u64) -> Covered {
-    run(scenario, seed).covered
-}
+use crate::support::{files_with_extension, read, read_path, run};
 
 /// What the sources of a kind pass to this method of their context, as far as it is written there.
 fn said(kind: &str, method: &str) -> BTreeSet<String> {
@@ -48,10 +44,8 @@ fn every_kind_declares_its_rare_paths_and_roles() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_the_profiles_of_safeguards_cover_is_declared() {
     for path in files_with_extension("examples/safeguards", "json") {
-        let text = std::fs::read(&path).expect("a scenario");
-        let scenario = Scenario::parse(&path.to_string_lossy(), &text, &Registry::standard());
-        let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
-        let (coverable, covered) = (scenario.coverable(), covered(&scenario, scenario.seed));
+        let scenario = read_path(&path.to_string_lossy());
+        let (coverable, covered) = (scenario.coverable(), run(&scenario, scenario.seed).covered);
         for aspect in Aspect::ALL {
             let undeclared: Vec<_> = covered.of(aspect).difference(coverable.of(aspect)).collect();
             assert!(undeclared.is_empty(), "{}: {undeclared:?}", path.display());

@@ -14,9 +14,7 @@ fn drawn_with(fields: &Json) -> Vec<Json> {
         "swarm": { "level": "deep", "walks": false },
         "hypothesis": { "always": ["linearizable"] },
     });
-    for (name, value) in fields.as_object().unwrap() {
-        file["clients"]["app"][name] = value.clone();
-    }
+    file["clients"]["app"] = support::extended(file["clients"]["app"].take(), fields);
 
     let scenario = support::read(&file);
     (0..64).map(|seed| scenario.drawn(seed).unwrap().resolved).collect()

@@ -7,7 +7,7 @@ use partita::scenario::{Registry, Run};
 use partita_explore::{DeviationLevel, Exhaustive, Exploration, Extent};
 use serde_json::{Value, json};
 
-use crate::support::{self, bundled_file, read, run_file};
+use crate::support::{self, bundled_file, extended, read, run_file};
 
 const MS: Span = Span::from_millis(1);
 
@@ -50,15 +50,13 @@ fn tied(kind: &Value, more: &Value) -> Value {
         json!({ "calls": "store", "prefer": prefer, "arrivals": { "constant": "100/s" }, "operations": { "read": 1, "write": 1 },
             "timeout": "200ms" })
     };
-    let mut scenario = json!({
+    let scenario = json!({
         "version": 1, "title": "Tied", "duration": "40ms", "settle": "10ms", "network": { "latency": "1ms" },
         "services": { "store": kind },
         "clients": { "a": client("store-0"), "b": client("store-1") },
         "hypothesis": { "always": ["linearizable"] }
     });
-    let members = scenario.as_object_mut().expect("an object");
-    members.extend(more.as_object().expect("an object").clone());
-    scenario
+    extended(scenario, more)
 }
 
 fn majority_register() -> Value {

@@ -12,7 +12,7 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use serde_json::{Value, json};
 
-use crate::support::{assert_says, read, run};
+use crate::support::{assert_says, bundled, read, run};
 
 /// A register that forgets what it did not sync, with faults and clients of which most do not matter.
 fn scenario(seed: u64, crash_at: u64, decoys: usize, clients: usize) -> Scenario {
@@ -45,8 +45,7 @@ fn shrunk(scenario: &Scenario, budget: u64) -> Result<Shrunk, ShrinkError> {
 
 #[test]
 fn what_does_not_fail_is_not_shrunk() {
-    let text = std::fs::read_to_string("scenarios/first/one-node.json").expect("a bundled scenario");
-    let holds = Scenario::parse("one-node", text.as_bytes(), &Registry::standard()).expect("it is right");
+    let holds = bundled("first/one-node", &[]);
     assert!(matches!(shrunk(&holds, 100), Err(ShrinkError::Holds)));
 }
 
@@ -106,8 +105,7 @@ fn messages_that_matter_are_named() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_register_that_goes_back_in_time_does_so_in_three_operations() {
-    let text = std::fs::read_to_string("scenarios/first/read-write-back.json").expect("a bundled scenario");
-    let original = Scenario::parse("bundled", text.as_bytes(), &Registry::standard()).expect("it is right");
+    let original = bundled("first/read-write-back", &[]);
     let found = shrunk(&original, BUDGET).expect("it fails");
     assert!(found.before.operations > 2_000 && !found.is_exhausted, "{} runs", found.runs);
     assert_eq!((found.after.faults, found.after.operations), (0, 3), "{:#}", found.scenario);

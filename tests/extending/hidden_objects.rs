@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 
 use partita::check::{Class, Verdict};
 use partita::prelude::*;
-use partita::scenario::{Run, RunOptions, Scenario};
+use partita::scenario::Run;
 use serde_json::{Value as Json, json};
+
+use crate::support::{self, extended};
 
 const REFUTED: Verdict = Verdict::Refuted(Class::Safety);
 
@@ -75,7 +77,7 @@ impl Protocol for Faults {
 }
 
 fn run_under(faults: Faults, changes: Json, seed: u64) -> Run {
-    let mut file = json!({
+    let file = json!({
         "version": 1, "title": "Jobs", "duration": "1s", "final_reads": true,
         "services": { "jobs": { "jobs": {} } },
         "clients": {
@@ -83,11 +85,9 @@ fn run_under(faults: Faults, changes: Json, seed: u64) -> Run {
         },
         "hypothesis": { "always": ["lost_writes", "doubled"] }
     });
-    file.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
 
     let registry = Registry::standard().with("jobs", "A job queue.", 1..=1, move |_| Some(faults));
-    let scenario = Scenario::parse("jobs", file.to_string().as_bytes(), &registry);
-    scenario.unwrap_or_else(|problems| panic!("{problems}")).run(RunOptions { seed, keep_trace: false }).unwrap()
+    support::run(&support::read_with(&extended(file, &changes), &registry), seed)
 }
 
 fn run(faults: Faults, changes: Json) -> Run {

@@ -9,7 +9,7 @@ use partita::scenario::input::count;
 use partita::scenario::{Run, Scenario};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, assert_says, read_with, try_read_with};
+use crate::support::{self, assert_says, extended, read_with, try_read_with};
 
 /// Stays with a replica until an attempt there fails or takes 50 ms.
 #[derive(Clone, Debug)]
@@ -73,10 +73,7 @@ fn registry() -> Registry {
 
 /// Returns the files of 20 reads in which a client, a step, a dependency and a cache call `api` with these settings.
 fn callers(settings: &Json, faults: &Json) -> [Json; 4] {
-    let with = |mut object: Json| {
-        object.as_object_mut().unwrap().extend(settings.as_object().unwrap().clone());
-        object
-    };
+    let with = |object| extended(object, settings);
     let direct = json!({
         "version": 1, "title": "Policies", "duration": "4s", "network": { "latency": "1ms" }, "faults": faults,
         "services": { "api": { "handler": { "replicas": 3, "steps": [{ "wait": "1ms" }] } } },

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita::check::Verdict;
-use partita::scenario::{Document, Registry, Run, Scenario};
+use partita::scenario::{Registry, Run, Scenario};
 use partita_fault::FAMILIES;
 use serde_json::{Value, json};
 
-use crate::support::{extended, read, run};
+use crate::support::{assert_says, extended, read, run, try_read};
 
 const SEED: u64 = 7;
 
@@ -271,9 +271,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
             "services": { "store": { "majority_register": { "replicas": 3 } } },
             "faults": [fault]
         });
-        let document = Document::from_value("bad.json", &value).expect("JSON");
-        let problems = Scenario::read(&document, &Registry::standard()).err().expect("refused").to_string();
-        assert!(problems.contains(at) && problems.contains(says), "{problems}");
+        assert_says(&try_read(&value).err().expect("refused"), &[at, says]);
     };
     let clog = |links: Value| json!({ "clog": { "links": links, "at": "1s" } });
     check(clog(json!("some")), "/faults/0/clog/links", "\"all\"");

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use partita::check::Verdict;
-use partita::scenario::{Registry, Run, Scenario};
+use partita::scenario::Run;
 use partita_fault::FAMILIES;
 use partita_kernel::Fact;
 use serde_json::{Value, json};
 
-use crate::support::{self, run_file, run_file_traced};
+use crate::support::{assert_says, run_file, run_file_traced, try_read};
 
 /// Five registers, two clients, and what is to fail.
 fn scenario(nemesis: Value) -> Value {
@@ -183,11 +183,8 @@ fn what_makes_no_sense_is_refused() {
     let check = |nemesis: Value, faults: Value, expected: &str| {
         let mut scenario = scenario(nemesis);
         scenario["faults"] = faults;
-        let document = support::document(&scenario);
-        let Err(problems) = Scenario::read(&document, &Registry::standard()) else {
-            panic!("accepted: {scenario:#}")
-        };
-        assert!(problems.to_string().contains(expected), "{problems}");
+        let Err(problems) = try_read(&scenario) else { panic!("accepted: {scenario:#}") };
+        assert_says(&problems, &[expected]);
     };
     let pause = json!({ "where": { "all": { "of": "store" } } });
     let none = json!([]);

@@ -7,7 +7,7 @@ use partita::check::Verdict;
 use partita::kernel::Time;
 use partita::prelude::*;
 use partita_fault::FAMILIES;
-use partita_scenario::{Document, Run, Scenario, scripted};
+use partita_scenario::{Run, Scenario, scripted};
 use serde_json::{Value as Json, json};
 
 use crate::support::{self, CopiesOf, run};
@@ -220,10 +220,7 @@ fn every_family_that_lasts_to_the_end_heals() {
             }
         }
         scenario["hypothesis"] = json!({ "always": [{ "liveness": { "within": "5s" } }, "convergence"] });
-        let document = Document::from_value("heals", &scenario).expect("not too deep");
-        let scenario =
-            Scenario::read(&document, &registry()).unwrap_or_else(|problems| panic!("{fault}: {problems}"));
-        let healed = run(&scenario, 7);
+        let healed = run(&support::read_with(&scenario, &registry()), 7);
         for check in &healed.checks {
             // One replica agrees with itself.
             let is_alone = [SINGLE, BOUND, API].contains(&store) && check.name == "convergence";
@@ -294,8 +291,7 @@ fn what_changes_nothing_touches_nothing() {
         let mut value: Json = serde_json::from_str(&scenario(BOUND, &format!("{{ {fault} }}"))).expect("JSON");
         value["services"]["store"] =
             json!({ "single": {}, "host": serde_json::from_str::<Json>(host).expect("JSON") });
-        let document = Document::from_value("nothing", &value).expect("not too deep");
-        let run = run(&Scenario::read(&document, &registry()).unwrap_or_else(|problems| panic!("{problems}")), 7);
+        let run = run(&support::read_with(&value, &registry()), 7);
         (run.faults[0].touched, run.verdict)
     };
     for fault in [

@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use partita::scenario::{Document, Registry, RunOptions, Scenario};
 use serde_json::{Value, json};
 
-use crate::support::{by_tier, missing_families, read};
+use crate::support::{by_tier, missing_families, read, try_read};
 
 /// A scenario that has a little of everything.
 pub fn everything() -> Value {
@@ -219,7 +219,6 @@ fn more_zones_than_a_table_holds_are_refused() {
     let mut scenario = everything();
     scenario["hosts"]["zones"] = (0..66_000).map(|zone| (format!("z{zone}"), json!({}))).collect();
     scenario["hosts"]["placement"] = json!({});
-    let document = Document::from_value("zones.json", &scenario).expect("JSON");
-    let problems = Scenario::read(&document, &Registry::standard()).err().expect("too many").to_string();
+    let problems = try_read(&scenario).err().expect("too many");
     assert!(problems.contains("there are at most 1024 zones"), "{problems}");
 }

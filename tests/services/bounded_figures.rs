@@ -1,11 +1,10 @@
 //! The expectation `figure`.
 
 use partita::check::{Check, Class, Verdict};
-use partita::scenario::{Registry, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::{run, script};
-use crate::support::{self, assert_says};
+use crate::support::{assert_says, try_read};
 
 const REFUTED: Verdict = Verdict::Refuted(Class::Availability);
 
@@ -123,8 +122,7 @@ fn bounds_that_cannot_be_judged_are_errors() {
             "version": 1, "title": "Bounds", "duration": "1s", "services": { "api": { "single": {} } },
             "hypothesis": { phase: [expectation] },
         });
-        let document = support::document(&file);
-        assert_says(&Scenario::read(&document, &Registry::standard()).err().expect("an error").to_string(), &[says]);
+        assert_says(&try_read(&file).err().expect("an error"), &[says]);
     };
     let figure = |settings: Json| json!({ "figure": settings });
     check("during", figure(json!({ "name": "ok", "at_most": 1 })), "over the whole run, not during the faults");

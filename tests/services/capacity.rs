@@ -3,11 +3,11 @@
 use partita::check::Quantity;
 use partita::host::{Context, Node, Reply, Request, RequestId, Value};
 use partita::kernel::Span;
-use partita::scenario::{Document, Registry, Run, Scenario};
+use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, milliseconds, of_service, run, scenario, script, share, warnings};
-use crate::support::{self, CopiesOf};
+use crate::support::{self, CopiesOf, assert_says, bundled, try_read};
 
 fn store(host: Json) -> Json {
     json!({ "api": { "single": {}, "host": host } })
@@ -30,13 +30,10 @@ fn upgrade(at: &str, to: Json) -> Json {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_utilisation_of_a_store_follows_from_its_mix_of_requests() {
-    let file =
-        Document::parse("test", include_bytes!("../../scenarios/systems/store-utilisation.json")).expect("JSON");
     for (mix, writes) in [(r#"{ "read": 4, "write": 1 }"#, 0.2), (r#"{ "read": 1, "append": 1 }"#, 0.5)] {
-        let file = file.set("/clients/users/operations", mix).expect("a mix");
-        let file = file.set("/clients/users/keys", r#"{ "uniform": { "count": 1000 } }"#).expect("keys");
-        let scenario = Scenario::read(&file, &Registry::standard()).expect("valid");
-        let run = support::run(&scenario, 1);
+        let changes =
+            [("/clients/users/operations", mix), ("/clients/users/keys", r#"{ "uniform": { "count": 1000 } }"#)];
+        let run = support::run(&bundled("systems/store-utilisation", &changes), 1);
         let (busy, expected) = (share(&run, "busy", &of_service("db")), 500.0 * (0.001 + 0.003 * writes) / 2.0);
         // The standard error of 5,000 requests is 2.6% of the mean.
         assert!((busy / expected - 1.0).abs() < 0.08, "{busy}, not {expected}");
@@ -197,9 +194,7 @@ fn wrong_settings_of_a_host_are_errors_with_a_place() {
             "version": 1, "title": "A test", "duration": "1s", "services": store(host), "faults": [upgrade("0s", to)],
             "clients": { "c": { "calls": "api", "arrivals": { "constant": "1/s" }, "operations": { "read": 1 } } },
         });
-        let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
-        let problems = Scenario::read(&document, &Registry::standard()).err().expect("an error").to_string();
-        assert!(problems.contains(pointer) && problems.contains(says), "{problems}");
+        assert_says(&try_read(&file).err().expect("an error"), &[pointer, says]);
     };
     let same = || json!({ "host": {} });
     check(json!({ "speed": 0 }), same(), "/host/speed", "must be above zero");

@@ -4,12 +4,11 @@ use partita::check::Verdict;
 use serde_json::{Value as Json, json};
 
 use super::{run, script};
-use crate::support::{self, bundled};
+use crate::support::run_bundled;
 
 /// The explanation of the first refuted expectation of a bundled scenario.
 fn explanation(name: &str) -> String {
-    let scenario = bundled(name, &[]);
-    let run = support::run(&scenario, scenario.seed);
+    let run = run_bundled(name, &[]);
     let refuted = run.checks.into_iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
     refuted.unwrap_or_else(|| panic!("{name} is refuted")).explanation
 }

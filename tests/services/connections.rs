@@ -2,11 +2,11 @@
 
 use partita::kernel::Time;
 use partita::load::Outcome;
-use partita::scenario::{Registry, Run, Scenario};
+use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{check, count, milliseconds, of_service, run, script, share, traced, unanswered};
-use crate::support::{self, assert_says};
+use crate::support::{assert_says, run_file};
 
 /// Replicas of an api with a pool each, and a database with this limit whose reads take 10 ms.
 fn pooled(replicas: u32, pool: u32, limit: u32) -> Json {
@@ -139,9 +139,7 @@ fn final_reads_are_not_among_the_refused_connections() {
         "version": 1, "title": "A full pool", "duration": "1s", "services": pooled(1, 2, 2), "final_reads": true,
         "clients": { "c": { "calls": "api", "arrivals": { "constant": "20/s" }, "endpoints": { "put": { "write": 1 } } } },
     });
-    let document = support::document(&file);
-    let scenario = Scenario::read(&document, &Registry::standard()).expect("valid");
-    let run = support::run(&scenario, 1);
+    let run = run_file(&file, 1);
     assert!(run.final_reads > 0);
     assert_eq!(count(&run, "refused_connections", "db"), 0);
 }

@@ -108,8 +108,7 @@ fn endpoints_with_different_stores_have_different_objects() {
 fn a_script_carries_the_endpoints() {
     let (services, endpoints) = shop();
     let first = run(&services, &load(endpoints, json!([])));
-    let scenario = support::read(&scripted(&first));
-    let again = support::run(&scenario, 1);
+    let again = support::run_file(&scripted(&first), 1);
     assert_eq!(again.digest().value(), first.digest().value());
     assert_eq!(operations(&again, "checkout"), operations(&first, "checkout"));
 }

@@ -7,6 +7,7 @@ use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, figure, of_service, run};
+use crate::support::run_file;
 
 /// The stores that keep fences.
 const FENCED: [&str; 2] = ["raft", "primary_replica"];
@@ -192,13 +193,7 @@ fn two_services_that_merge_one_set_are_both_judged() {
         "version": 1, "title": "Two", "duration": "5s", "services": services, "clients": { "a": client("api"), "b": client("other") },
         "hypothesis": { "always": ["lost_writes", "linearizable"] }
     });
-    let scenario = partita::scenario::Scenario::parse(
-        "two",
-        file.to_string().as_bytes(),
-        &partita::scenario::Registry::standard(),
-    );
-    let run =
-        scenario.expect("valid").run(partita::scenario::RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let run = run_file(&file, 1);
     assert_eq!((run.verdict, run.checks.len()), (Verdict::Holds, 4), "{:?}", run.checks);
 }
 

@@ -129,8 +129,7 @@ fn warnings(services: &Json, parts: &Json) -> Vec<String> {
 fn located_errors(services: &Json, client: &Json, parts: &Json) -> Vec<String> {
     let mut file = json!({ "version": 1, "title": "A test", "duration": "1s", "services": services, "clients": { "c": client } });
     (file["clients"]["c"]["calls"], file["clients"]["c"]["arrivals"]) = (json!("api"), json!({ "constant": "1/s" }));
-    file.as_object_mut().expect("an object").extend(parts.as_object().expect("an object").clone());
-    let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
+    let document = support::document(&support::extended(file, parts));
     let problems = Scenario::read(&document, &Registry::standard()).err();
     problems.iter().flat_map(|all| all.iter()).map(|it| format!("{}: {}", it.place.pointer, it.says)).collect()
 }

@@ -180,10 +180,9 @@ fn a_service_may_read_what_another_has_written() {
             "reader": { "calls": "api", "operations": script("read", &[500]) },
         },
     });
-    let scenario = partita::scenario::Scenario::parse("test", file.to_string().as_bytes(), &Registry::standard());
-    let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
+    let scenario = crate::support::read(&file);
     assert!(scenario.needs_inner_histories());
-    let run = scenario.run(partita::scenario::RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let run = crate::support::run(&scenario, 1);
     assert_says(&run, "linearizable:api", Verdict::Holds, &[]);
 }
 

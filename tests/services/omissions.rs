@@ -5,14 +5,12 @@ use partita::scenario::Run;
 use partita_check::finding::Finding;
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, extended};
+use crate::support::{extended, run_file};
 
 /// Runs these services and clients for 4 s, with further parts of a scenario.
 pub fn run(services: &Json, clients: &Json, parts: Json) -> Run {
     let base = json!({ "version": 1, "title": "A test", "duration": "4s", "services": services, "clients": clients });
-    let file = extended(base, &parts);
-    let scenario = support::read(&file);
-    support::run(&scenario, 1)
+    run_file(&extended(base, &parts), 1)
 }
 
 /// A client with 50 operations per second, which takes four objects in turn.

@@ -6,8 +6,8 @@ use std::convert::Infallible;
 use partita::check::{Class, Verdict};
 use partita::host::QueuedRequest;
 use partita::prelude::*;
+use partita::scenario::Scenario;
 use partita::scenario::input::{boolean, count, one_of, service_name};
-use partita::scenario::{RunOptions, Scenario};
 use partita::store::QueueReplies;
 use serde_json::{Value as Json, json};
 
@@ -300,11 +300,8 @@ fn own_kinds_have_the_same_topology() {
 #[test]
 fn own_kinds_get_the_same_verdicts() {
     let checks = |file: &dyn Fn(Kinds) -> Json| {
-        let [built_in, own] = [Kinds::BuiltIn, Kinds::Own].map(|kinds| {
-            let run =
-                read(&file(kinds)).expect("valid").run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
-            run.checks
-        });
+        let [built_in, own] =
+            [Kinds::BuiltIn, Kinds::Own].map(|kinds| support::run(&read(&file(kinds)).expect("valid"), 1).checks);
         let verdicts = |checks: &[partita::check::Check]| {
             checks.iter().map(|check| (check.name.clone(), check.verdict)).collect::<Vec<_>>()
         };
@@ -358,7 +355,7 @@ fn own_kinds_get_the_same_explanations() {
                 (json!({ "latency": "1ms", "tcp": false }), json!("900ms"));
             file["duration"] = json!("4s");
             (file["faults"], file["hypothesis"]) = (json!([fault]), json!({ "always": [expectation] }));
-            let run = read(&file).expect("valid").run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+            let run = support::run(&read(&file).expect("valid"), 1);
 
             // The guards of an own kind are in its code, so none is said to be missing.
             crate::support::after_weakness(&run, &run.checks[0]).lines().next().expect("a line").to_owned()
@@ -439,8 +436,7 @@ fn an_own_store_sees_only_its_shard_and_never_the_keys_of_another() {
         );
         file["clients"]["c"]["keys"] = json!({ "sequential": { "count": 20 } });
         file["final_reads"] = json!(false);
-        let scenario = Scenario::read(&support::document(&file), &registry).expect("valid");
-        let run = support::run_traced(&scenario, 1);
+        let run = support::run_traced(&support::read_with(&file, &registry), 1);
         let at_first_shard =
             run.exchanges.iter().filter(|call| ["db-0", "db-1"].contains(&run.name(call.callee))).count();
         let is_two =

@@ -6,7 +6,7 @@ use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::{milliseconds, of_client, of_service, run, scenario, share};
-use crate::support::{self, extended};
+use crate::support::{self, extended, run_bundled};
 
 /// A service that does these steps on as many cores.
 fn api(steps: &Json, cores: u32, limits: &Json) -> Json {
@@ -195,9 +195,7 @@ fn two_choices_shorten_queues_to_the_fixed_point() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_network_routed_by_chance_is_a_jackson_network() {
-    let text = include_bytes!("../../scenarios/systems/jackson-network.json");
-    let scenario = partita::scenario::Scenario::parse("jackson", text, &Registry::standard()).expect("a scenario");
-    let run = support::run(&scenario, scenario.seed);
+    let run = run_bundled("systems/jackson-network", &[]);
     // The share of the requests that visit each station, and its mean work in milliseconds, at 0.2 requests a millisecond.
     let stations = [("web", 1.0, 2.0), ("search", 0.4, 5.0), ("disk", 0.4 * 0.5 + 0.6 * 0.5, 5.0)];
     let mut expected = -2.0;

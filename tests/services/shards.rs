@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use partita::check::{Class, Quantity, Verdict};
-use partita::scenario::{Document, Registry, Run, Scenario};
+use partita::scenario::{Registry, Run};
 use partita_report::{Audience, outcome};
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, of_service, run, scenario, share, traced, unanswered};
-use crate::support::{self, assert_says, on_one_line};
+use crate::support::{assert_says, on_one_line, run_file};
 
 fn sharded(kind: &str, count: u32) -> Json {
     json!({ "api": { kind: {}, "shards": { "count": count } } })
@@ -164,9 +164,7 @@ fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
             },
             "hypothesis": { "always": [{ "of": "api", "lost_writes": {} }] }
         });
-        let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
-        let scenario = Scenario::read(&document, &Registry::standard()).expect("a scenario");
-        support::run(&scenario, 1).checks[0].verdict
+        run_file(&file, 1).checks[0].verdict
     };
     let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });
     let wiped = json!({ "restart": { "where": ["db-0"], "at": "2500ms", "after": "10ms", "disk_keeps": "wiped" } });

@@ -5,7 +5,7 @@ use std::ops::Range;
 use partita::check::Verdict;
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, by_tier};
+use crate::support::{self, by_tier, extended};
 
 /// Each store, and what it promises.
 const STORES: [(&str, &str); 6] = [
@@ -54,11 +54,11 @@ fn worker(replicas: u32) -> Json {
 
 /// No seed of a harsh swarm refutes anything; the runs in which there was a fault, and something held.
 fn unblamed(parts: Json, seeds: Range<u64>) -> usize {
-    let mut file = json!({
+    let base = json!({
         "version": 1, "title": "A swarm", "duration": "6s", "settle": "3s", "swarm": "harsh",
         "network": { "latency": { "exponential": { "mean": "2ms" } } }
     });
-    file.as_object_mut().expect("an object").extend(parts.as_object().expect("an object").clone());
+    let file = extended(base, &parts);
     let scenario = support::read(&file);
     let holds = |&seed: &u64| {
         let run = support::run(&scenario, seed);

@@ -6,14 +6,13 @@ use partita::load::Outcome;
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::json;
 
-use crate::support::{bundled, read, run};
+use crate::support::{check, run_bundled, run_file};
 
 /// The scenario holds with one setting, and with the other it is refuted by the check of that name.
 fn matters(name: &str, pointer: &str, intact: &str, broken: &str, check: &str, changes: &[(&str, &str)]) {
     let outcome = |setting: &str| {
         let changes: Vec<_> = changes.iter().copied().chain([(pointer, setting)]).collect();
-        let scenario = bundled(name, &changes);
-        let run = run(&scenario, scenario.seed);
+        let run = run_bundled(name, &changes);
         let refuted = run.checks.iter().filter(|check| check.verdict.name() == "refuted");
         (run.verdict.name(), refuted.map(|check| check.name.clone()).collect::<Vec<_>>())
     };
@@ -34,9 +33,8 @@ fn version_vectors_matter() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_readings_that_decided_are_named() {
     let explained = |changes: &[(&str, &str)]| {
-        let scenario = bundled("clocks/skewed-writers", changes);
-        let run = run(&scenario, scenario.seed);
-        let lost = run.checks.into_iter().find(|check| check.name == "lost_writes").expect("judged");
+        let run = run_bundled("clocks/skewed-writers", changes);
+        let lost = check(&run, "lost_writes");
         let words = lost.links().first().map(|link| link.words.to_string()).unwrap_or_default();
         let decided = |text: &str| text.find("The clock of").map(|start| text[start..].to_owned());
         assert_eq!(decided(&lost.explanation), decided(&words));
@@ -111,8 +109,7 @@ fn holding(seeds: std::ops::Range<u64>) -> u64 {
             "faults": faults(seed),
             "hypothesis": { "always": ["lost_writes", "stale_reads", "convergence"] }
         });
-        let scenario = read(&text);
-        let run = run(&scenario, seed);
+        let run = run_file(&text, seed);
         let refuted: Vec<_> = run.checks.iter().filter(|check| check.verdict.name() == "refuted").collect();
         assert!(refuted.is_empty(), "seed {seed}: {refuted:#?}");
         holding += u64::from(run.verdict == Verdict::Holds);
@@ -157,8 +154,7 @@ fn how_soon_a_write_is_seen_does_not_depend_on_the_load() {
                 "reader": client("store-1", json!({ "poisson": "2000/s" }), "read")
             }
         });
-        let scenario = read(&text);
-        let run = run(&scenario, 1);
+        let run = run_file(&text, 1);
         let figure = run.figures.iter().find(|figure| figure.name == "t_visibility_p999").expect("a figure");
         let Quantity::Time(after) = figure.quantity else { panic!("{figure:?}") };
         assert!((5_500..8_500).contains(&(after.as_nanos() / 1_000)), "{writes}: {after}");
@@ -183,8 +179,7 @@ fn inserts_by_the_client_lose_nothing() {
         "faults": [{ "partition": { "groups": [["store-0", "left"], "rest"], "at": "2s", "for": "3s" } }],
         "hypothesis": { "always": ["convergence"] }
     });
-    let scenario = read(&text);
-    let run = run(&scenario, 1);
+    let run = run_file(&text, 1);
     let operations = &run.history().operations;
     let is_insert = |request: &Request| matches!(request, Request::Insert { .. });
     assert!(operations.iter().filter(|o| is_insert(&o.request)).all(|o| o.outcome == Outcome::Ok(Value::Nil)));

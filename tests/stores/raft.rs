@@ -2,7 +2,7 @@
 //! and no acknowledged write is lost.
 
 use partita::check::Verdict;
-use partita::scenario::{Registry, Scenario};
+use partita::scenario::Scenario;
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value, json};
 
@@ -52,7 +52,7 @@ fn scenario(seed: u64) -> Scenario {
         faults.push(fault(at, &mut draws));
         at += draws.in_range(200..=1_500);
     }
-    let value = json!({
+    support::read(&json!({
         "version": 1,
         "title": "Drawn",
         "duration": "12s",
@@ -75,9 +75,7 @@ fn scenario(seed: u64) -> Scenario {
         },
         "faults": faults,
         "hypothesis": { "always": ["invariants", "linearizable", { "lost_writes": { "at_most": 0 } }, "convergence"] }
-    });
-    let text = value.to_string();
-    Scenario::parse("drawn", text.as_bytes(), &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"))
+    }))
 }
 
 /// Runs the seeds and answers in how many every expectation holds; none may be refuted. Faults overlap on purpose, so that

@@ -25,7 +25,8 @@ pub use program::{
 pub use results::{check, count, figure};
 pub use scenarios::{
     after_weakness, bundled, bundled_document, bundled_file, bundled_names, document, missing_families, read,
-    read_document, read_path, read_with, run, run_file, run_file_traced, run_traced, try_read, try_read_with,
+    read_document, read_path, read_with, run, run_bundled, run_file, run_file_traced, run_traced, try_read,
+    try_read_with,
 };
 pub use text::{assert_says, on_one_line};
 pub use tier::by_tier;

@@ -79,6 +79,12 @@ pub fn bundled(name: &str, changes: &[(&str, &str)]) -> Scenario {
     read_document(&bundled_document(name).set_all(changes.iter().copied()).expect(name))
 }
 
+/// Runs a bundled scenario with its own seed.
+pub fn run_bundled(name: &str, changes: &[(&str, &str)]) -> Run {
+    let scenario = bundled(name, changes);
+    run(&scenario, scenario.seed)
+}
+
 /// Returns the explanation of a check without the sentences on the weakness, with which it begins.
 pub fn after_weakness<'c>(_: &Run, check: &'c partita::check::Check) -> &'c str {
     let weakness = check.weakness().to_string();
