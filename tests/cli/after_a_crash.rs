@@ -1,9 +1,8 @@
 //! A crash leaves an empty cache, a session or a lease behind. An explanation names each if it is the cause, and only then.
 
-use partita::scenario::Registry;
 use serde_json::{Value as Json, json};
 
-use crate::support;
+use crate::support::{refuted_checks, run_file};
 
 /// Returns a fault of some nodes that begins just after 10s.
 fn fault(family: &str, nodes: &[&str], length: &str) -> Json {
@@ -32,9 +31,7 @@ fn push(list: &mut Json, element: Json) {
 /// Returns the explanations of the refuted checks.
 #[track_caller]
 fn explanations(file: &Json) -> Vec<String> {
-    let run = support::run(&support::read_with(file, &Registry::standard()), 1);
-    let refuted = run.checks.into_iter().filter(|check| check.verdict.class().is_some());
-    let found: Vec<_> = refuted.map(|check| check.explanation).collect();
+    let found: Vec<_> = refuted_checks(&run_file(file, 1)).iter().map(|check| check.explanation.clone()).collect();
     assert!(!found.is_empty(), "nothing is refuted in {file}");
     found
 }

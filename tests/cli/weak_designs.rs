@@ -1,10 +1,9 @@
 //! Designs with one planted weakness: the explanation begins with it, and the first row of `why` removes it at its true price.
 
-use partita::scenario::Registry;
 use serde_json::{Value as Json, json};
 
 use super::advice::{cost, output, row, rows};
-use crate::support::{self, Folder, assert_says, bundled};
+use crate::support::{Folder, assert_says, bundled, refutation, run_file};
 
 /// Returns a design whose users read from "web" 40 times a second, with one fault from 2s to the end of the load.
 fn design(services: Json, family: &str, mut fault: Json) -> Json {
@@ -34,8 +33,7 @@ fn in_zones(kind: Json, zones: Json) -> Json {
 }
 
 fn explanation(file: &Json) -> String {
-    let run = support::run(&support::read_with(file, &Registry::standard()), 1);
-    run.checks.into_iter().find(|check| check.verdict.class().is_some()).expect("a refuted check").explanation
+    refutation(&run_file(file, 1))
 }
 
 #[track_caller]

@@ -8,7 +8,7 @@ use partita_fault::FAMILIES;
 use partita_kernel::Fact;
 use serde_json::{Value, json};
 
-use crate::support::{assert_says, run_file, run_file_traced, try_read};
+use crate::support::{assert_says, refuted_checks, run_file, run_file_traced, try_read};
 
 /// Five registers, two clients, and what is to fail.
 fn scenario(nemesis: Value) -> Value {
@@ -299,8 +299,7 @@ fn check_swarm(store: (&str, &str), seeds: std::ops::Range<u64>, removals: usize
     let mut kinds = BTreeSet::new();
     for seed in seeds {
         let first = run_file_traced(&swarm(store), seed);
-        let refuted: Vec<_> =
-            first.checks.iter().filter(|check| matches!(check.verdict, Verdict::Refuted(_))).collect();
+        let refuted = refuted_checks(&first);
         assert!(refuted.is_empty(), "{store:?}, seed {seed}: {refuted:?}");
         let chaos = first.chaos.as_deref().expect("a swarm");
         assert!(chaos.starts_with("Swarm, up to harsh: ") && first.resolved["note"] == json!(chaos), "{chaos}");

@@ -1,16 +1,13 @@
 //! Explanations of refuted availability and latency: each begins with the cause that the run shows.
 
-use partita::check::Verdict;
 use serde_json::{Value as Json, json};
 
 use super::{run, script};
-use crate::support::run_bundled;
+use crate::support::{refutation, run_bundled};
 
 /// The explanation of the first refuted expectation of a bundled scenario.
 fn explanation(name: &str) -> String {
-    let run = run_bundled(name, &[]);
-    let refuted = run.checks.into_iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
-    refuted.unwrap_or_else(|| panic!("{name} is refuted")).explanation
+    refutation(&run_bundled(name, &[]))
 }
 
 #[test]

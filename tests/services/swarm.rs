@@ -5,7 +5,7 @@ use std::ops::Range;
 use partita::check::Verdict;
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, by_tier, extended};
+use crate::support::{self, by_tier, extended, refuted_checks};
 
 /// Each store, and what it promises.
 const STORES: [(&str, &str); 6] = [
@@ -62,8 +62,8 @@ fn unblamed(parts: Json, seeds: Range<u64>) -> usize {
     let scenario = support::read(&file);
     let holds = |&seed: &u64| {
         let run = support::run(&scenario, seed);
-        let refuted = run.checks.iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
-        assert!(refuted.is_none(), "seed {seed} of {file}: {refuted:#?}");
+        let refuted = refuted_checks(&run);
+        assert!(refuted.is_empty(), "seed {seed} of {file}: {refuted:#?}");
         !run.faults.is_empty() && run.checks.iter().any(|check| check.verdict == Verdict::Holds)
     };
     seeds.filter(holds).count()

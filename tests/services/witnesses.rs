@@ -1,23 +1,18 @@
 //! Refuted scenarios with a planted cause, in `witnesses/`. Each explanation names that cause, no false one, and is short.
 
-use partita::check::Verdict;
-use partita::scenario::{Registry, RunOptions, Scenario};
+use partita::scenario::{Registry, Scenario};
 
-use crate::support::{assert_says, on_one_line, read_path};
+use crate::support::{assert_says, on_one_line, read_path, refutation, run, run_traced};
 
 /// Ten lines of a report.
 const LONGEST: usize = 1_060;
 
-fn explanation_of(scenario: &Scenario, options: RunOptions) -> String {
-    let checks = scenario.run(options).expect("a run").checks;
-    checks.into_iter().find(|check| matches!(check.verdict, Verdict::Refuted(_))).expect("a refutation").explanation
+fn witness(name: &str) -> Scenario {
+    read_path(&format!("tests/services/witnesses/{name}.json"))
 }
 
 fn explanation(name: &str, seed: u64) -> String {
-    explanation_of(
-        &read_path(&format!("tests/services/witnesses/{name}.json")),
-        RunOptions { seed, keep_trace: false },
-    )
+    refutation(&run(&witness(name), seed))
 }
 
 /// Asserts that an explanation has each of the `true_parts` exactly once, and none of the `false_parts`.
@@ -90,10 +85,7 @@ fn a_doubled_write_is_explained_by_the_attempt_that_was_repeated() {
     check("doubled-retry", &["The attempt that api-0 repeated timed out", "\"gc\" (pause)"], &[]);
     check("doubled-visibility", &["the `visibility_timeout` is 300ms", "in a `wait` of w-0"], &[]);
     check("doubled-commit", &["w-0 had done the work", "killed by the fault \"oom\""], &[]);
-    let forgotten = explanation_of(
-        &read_path("scenarios/patterns/key-forgotten.json"),
-        RunOptions { seed: 1, keep_trace: false },
-    );
+    let forgotten = refutation(&run(&read_path("scenarios/patterns/key-forgotten.json"), 1));
     assert_parts(&forgotten, &["\"no-answers\" (partition)", "\"inbox\" no longer knew its idempotency key"], &[]);
 }
 
@@ -184,10 +176,8 @@ fn misses_are_split_by_their_reason() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_trace_changes_no_explanation() {
     for name in ["hits-writes", "doubled-retry", "replica-cut", "notified-dead"] {
-        let scenario = read_path(&format!("tests/services/witnesses/{name}.json"));
-        let [with, without] =
-            [true, false].map(|keep_trace| explanation_of(&scenario, RunOptions { seed: 1, keep_trace }));
-        assert_eq!(with, without);
+        let scenario = witness(name);
+        assert_eq!(refutation(&run_traced(&scenario, 1)), refutation(&run(&scenario, 1)));
     }
 }
 
@@ -234,9 +224,7 @@ fn a_batch_job_is_named_wherever_it_takes_the_room() {
 
 #[test]
 fn no_single_addition_is_called_lost() {
-    let checks =
-        read_path("tests/services/witnesses/forgotten-additions.json").run(RunOptions { seed: 1, keep_trace: false });
-    let checks = checks.expect("a run").checks;
+    let checks = run(&witness("forgotten-additions"), 1).checks;
     assert_parts(&checks[0].explanation, &["killed by the fault \"power\""], &["jitter"]);
     assert_parts(&checks[1].explanation, &["cannot be told apart", "killed by the fault \"power\""], &["users-"]);
 }

@@ -10,7 +10,7 @@ use partita_host::{Node, Tag};
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value, json};
 
-use crate::support::{CopiesOf, run_file, run_file_traced, try_read, try_read_with};
+use crate::support::{CopiesOf, refuted_checks, run_file, run_file_traced, try_read, try_read_with};
 
 /// Three seconds of a store and of sessions that keep it busy.
 fn scenario(store: &Value, maybe: &Value) -> Value {
@@ -224,8 +224,7 @@ fn keep_promises(seeds: std::ops::Range<u64>) {
             scenario["services"]["store"]["host"] = json!({ "disk": { "sync": "4ms" } });
             scenario["hypothesis"]["always"] = promises.clone();
             let run = run_file(&scenario, seed);
-            let refuted: Vec<_> =
-                run.checks.iter().filter(|check| matches!(check.verdict, Verdict::Refuted(_))).collect();
+            let refuted = refuted_checks(&run);
             assert!(refuted.is_empty(), "{store}, seed {seed}: {refuted:#?}\n{:#}", run.resolved);
             held += u64::from(run.verdict == Verdict::Holds);
             for (name, point) in &run.points {

@@ -6,15 +6,14 @@ use partita::load::Outcome;
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::json;
 
-use crate::support::{check, run_bundled, run_file};
+use crate::support::{check, refuted_checks, run_bundled, run_file};
 
 /// The scenario holds with one setting, and with the other it is refuted by the check of that name.
 fn matters(name: &str, pointer: &str, intact: &str, broken: &str, check: &str, changes: &[(&str, &str)]) {
     let outcome = |setting: &str| {
         let changes: Vec<_> = changes.iter().copied().chain([(pointer, setting)]).collect();
         let run = run_bundled(name, &changes);
-        let refuted = run.checks.iter().filter(|check| check.verdict.name() == "refuted");
-        (run.verdict.name(), refuted.map(|check| check.name.clone()).collect::<Vec<_>>())
+        (run.verdict.name(), refuted_checks(&run).iter().map(|check| check.name.clone()).collect::<Vec<_>>())
     };
     assert_eq!(outcome(intact), ("holds", vec![]), "{name} with {pointer} = {intact}");
     assert_eq!(outcome(broken), ("refuted", vec![check.to_owned()]), "{name} with {pointer} = {broken}");
@@ -110,7 +109,7 @@ fn holding(seeds: std::ops::Range<u64>) -> u64 {
             "hypothesis": { "always": ["lost_writes", "stale_reads", "convergence"] }
         });
         let run = run_file(&text, seed);
-        let refuted: Vec<_> = run.checks.iter().filter(|check| check.verdict.name() == "refuted").collect();
+        let refuted = refuted_checks(&run);
         assert!(refuted.is_empty(), "seed {seed}: {refuted:#?}");
         holding += u64::from(run.verdict == Verdict::Holds);
     }

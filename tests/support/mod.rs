@@ -22,7 +22,7 @@ pub use parallel::in_parallel;
 pub use program::{
     APOSTROPHE, ENDLESS, Folder, Printed, REFUTED, SMALL, end_of, listed_commands, run_in_process, slashed,
 };
-pub use results::{check, count, figure};
+pub use results::{check, count, figure, refutation, refuted_checks};
 pub use scenarios::{
     after_weakness, bundled, bundled_document, bundled_file, bundled_names, document, missing_families, read,
     read_document, read_path, read_with, run, run_bundled, run_file, run_file_traced, run_traced, try_read,

@@ -12,6 +12,16 @@ pub fn check<'r>(run: &'r Run, name: &str) -> &'r Check {
     check
 }
 
+pub fn refuted_checks(run: &Run) -> Vec<&Check> {
+    run.checks.iter().filter(|check| check.verdict.class().is_some()).collect()
+}
+
+/// Returns the explanation of the first refuted check.
+#[track_caller]
+pub fn refutation(run: &Run) -> String {
+    refuted_checks(run).first().expect("a refuted check").explanation.clone()
+}
+
 /// Returns a figure of a client or service, if the run has it.
 pub fn figure(run: &Run, name: &str, subject: &Subject) -> Option<Quantity> {
     run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject).map(|figure| figure.quantity)
