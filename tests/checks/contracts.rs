@@ -8,7 +8,7 @@ use partita::prelude::*;
 use partita::scenario::input::one_of;
 use serde_json::{Value as Json, json};
 
-use crate::support::{run_in_process, scratch};
+use crate::support::{run_in_process, scratch_json};
 
 /// How a toy misbehaves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -186,12 +186,8 @@ fn play(name: &str, vice: &str, operations: &Json, expectation: &Json) -> (u8, J
         "clients": { "a": client },
         "hypothesis": { "always": [expectation] }
     });
-    let folder = scratch("contracts");
-    std::fs::create_dir_all(&folder).expect("a folder");
-    let file = folder.join(format!("{name}-{vice}.json"));
-    std::fs::write(&file, scenario.to_string()).expect("a scenario");
-    let (code, stdout, stderr) =
-        run_in_process(&registry(), &["run", file.to_str().expect("UTF-8"), "--format", "json"]);
+    let file = scratch_json(&format!("contracts/{name}-{vice}.json"), &scenario);
+    let (code, stdout, stderr) = run_in_process(&registry(), &["run", &file, "--format", "json"]);
     assert!(stderr.is_empty(), "{stderr}");
     (code, serde_json::from_str(&stdout).expect("JSON"))
 }

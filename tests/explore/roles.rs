@@ -7,7 +7,7 @@ use partita::scenario::input::{count, duration};
 use partita_scenario::settings::{Domain, Outline, Role};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, CopiesOf, run_in_process, scratch};
+use crate::support::{self, CopiesOf, run_in_process, scratch_json};
 
 /// The settings that a file with the built-in kinds may have.
 #[derive(Default)]
@@ -121,9 +121,8 @@ fn desk(seats: u64) -> Json {
 }
 
 fn output(test: &str, command: &str, file: &Json, options: &[&str]) -> Json {
-    let path = scratch(format!("roles-{test}.json"));
-    std::fs::write(&path, file.to_string()).expect("a file");
-    let arguments = [&[command, path.to_str().expect("UTF-8"), "--format", "json"], options].concat();
+    let path = scratch_json(&format!("roles-{test}.json"), file);
+    let arguments = [&[command, path.as_str(), "--format", "json"], options].concat();
     let (_, stdout, stderr) = run_in_process(&registry(), &arguments);
     serde_json::from_str(&stdout).expect(&stderr)
 }

@@ -5,7 +5,7 @@ use partita::scenario::input::count;
 use partita::scenario::{Assessment, Judge, Observations, Registry, Scenario};
 use serde_json::{Value, json};
 
-use crate::support::{self, run, run_in_process, scratch};
+use crate::support::{self, run, run_in_process, scratch, scratch_json};
 
 struct FailuresInARow {
     at_most: usize,
@@ -112,11 +112,10 @@ fn it_cannot_have_the_name_of_a_common_field() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_command_knows_it() {
-    let folder = scratch("own-expectation");
-    std::fs::create_dir_all(&folder).expect("a folder");
-    let [path, small, page] =
-        ["outage.json", "small.json", "run.html"].map(|name| folder.join(name).display().to_string());
-    std::fs::write(&path, file(json!({ "always": [limit("a", 0), limit("b", 2)] })).to_string()).expect("a file");
+    let path =
+        scratch_json("own-expectation/outage.json", &file(json!({ "always": [limit("a", 0), limit("b", 2)] })));
+    let [small, page] =
+        ["small.json", "run.html"].map(|name| scratch("own-expectation").join(name).display().to_string());
     let check = |arguments: &[&str], code: u8, says: &str| {
         let (found, stdout, stderr) = run_in_process(&registry(), arguments);
         assert!(found == code && stdout.contains(says), "{arguments:?} ends with {found}:\n{stdout}{stderr}");

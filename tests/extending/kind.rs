@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use partita::prelude::*;
 use partita::scenario::input::one_of;
 
-use crate::support::{APOSTROPHE, run_in_process, scratch};
+use crate::support::{APOSTROPHE, run_in_process, scratch, scratch_json};
 
 /// How a node misbehaves.
 #[derive(Clone, Copy, Debug)]
@@ -111,9 +111,6 @@ fn misbehave(vice: &str, options: &[&str]) -> (u8, String, String) {
 
 /// Writes a scenario with one rogue; answers where it is.
 fn rogue(vice: &str, name: &str) -> String {
-    let folder = scratch("own-kind");
-    std::fs::create_dir_all(&folder).expect("a folder");
-    let file = folder.join(name);
     let scenario = serde_json::json!({
         "version": 1,
         "title": "Rogue",
@@ -124,8 +121,7 @@ fn rogue(vice: &str, name: &str) -> String {
         "faults": [{ "restart": { "where": ["store-0"], "at": "1s", "after": "1ms" } }],
         "hypothesis": { "always": [{ "availability": { "at_least": "10%" } }] }
     });
-    std::fs::write(&file, scenario.to_string()).expect("a scenario");
-    file.to_str().expect("UTF-8").to_owned()
+    scratch_json(&format!("own-kind/{name}"), &scenario)
 }
 
 #[test]
@@ -252,9 +248,7 @@ fn a_panic_in_the_epilogue_refutes_the_run() {
             "faults": [{ "crash": { "where": ["store-0"], "at": "500ms", "permanent": is_permanent } }],
             "hypothesis": { "always": ["lost_writes"] },
         });
-        let path = scratch("rogue-epilogue.json");
-        std::fs::write(&path, file.to_string()).unwrap();
-        run_command(&["run", path.to_str().unwrap()]).1
+        run_command(&["run", &scratch_json("rogue-epilogue.json", &file)]).1
     };
     assert!(report(false).contains("REFUTED (crash)"), "{}", report(false));
     assert!(report(true).contains("REFUTED (safety)"), "{}", report(true));

@@ -7,7 +7,9 @@ use partita::prelude::*;
 use partita::scenario::input::one_of;
 use serde_json::{Value as Json, json};
 
-use crate::support::{assert_says, on_one_line, read_with, run_in_process, run_traced, scratch, try_read_with};
+use crate::support::{
+    assert_says, on_one_line, read_with, run_in_process, run_traced, scratch, scratch_json, try_read_with,
+};
 
 /// Stands for the main type of a library: it is not `Clone`, and takes a seed.
 struct Engine {
@@ -100,9 +102,8 @@ fn scenario(flaw: &str) -> Json {
 /// Runs a command on a scenario, and returns its exit code and its output on one line.
 fn command(name: &str, scenario: &Json, options: &[&str]) -> (u8, String) {
     let hash = partita::kernel::stable_hash(&(name, scenario.to_string()));
-    let file = scratch(format!("own-library-{hash}.json"));
-    std::fs::write(&file, scenario.to_string()).unwrap();
-    let (code, stdout, stderr) = run_in_process(&registry(), &[&[name, file.to_str().unwrap()], options].concat());
+    let file = scratch_json(&format!("own-library-{hash}.json"), scenario);
+    let (code, stdout, stderr) = run_in_process(&registry(), &[&[name, file.as_str()], options].concat());
     (code, on_one_line(&(stdout + &stderr)))
 }
 

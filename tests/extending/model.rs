@@ -11,7 +11,7 @@ use partita::prelude::*;
 use partita::scenario::input::one_of;
 use serde_json::{Value as Json, json};
 
-use crate::support::{run_in_process, scratch};
+use crate::support::{run_in_process, scratch_json};
 
 /// Marks that can only be raised: `raise` answers with the mark that it leaves, `top` with the mark.
 #[derive(Clone, Copy, Default)]
@@ -192,12 +192,8 @@ fn judge_marks(model: Option<HighWater>, forgets: &str, sessions: usize, expects
         "clients": clients.collect::<serde_json::Map<_, _>>(),
         "hypothesis": { "always": expects }
     });
-    let folder = scratch("own-model");
-    std::fs::create_dir_all(&folder).expect("a folder");
-    let file = folder.join(format!("{forgets}-{sessions}.json"));
-    std::fs::write(&file, scenario.to_string()).expect("a scenario");
-    let (code, stdout, stderr) =
-        run_in_process(&registry(model), &["run", file.to_str().expect("UTF-8"), "--format", "json"]);
+    let file = scratch_json(&format!("own-model/{forgets}-{sessions}.json"), &scenario);
+    let (code, stdout, stderr) = run_in_process(&registry(model), &["run", &file, "--format", "json"]);
     assert!(stderr.is_empty(), "{stderr}");
     let report: Json = serde_json::from_str(&stdout).expect("JSON");
     (code, report["checks"].clone())

@@ -9,7 +9,7 @@ use partita::scenario::input::count;
 use partita::scenario::{Run, Scenario};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, assert_says, extended, read_with, try_read_with};
+use crate::support::{self, assert_says, extended, read_with, scratch_json, try_read_with};
 
 /// Stays with a replica until an attempt there fails or takes 50 ms.
 #[derive(Clone, Debug)]
@@ -181,10 +181,8 @@ fn a_policy_cannot_replace_a_built_in_one() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn why_leaves_policies_as_they_are() {
     let remedies = |file: &Json| {
-        let path = support::scratch("policies.json");
-        std::fs::write(&path, file.to_string()).unwrap();
-        let (_, printed, _) =
-            support::run_in_process(&registry(), &["why", path.to_str().unwrap(), "--format", "json"]);
+        let path = scratch_json("policies.json", file);
+        let (_, printed, _) = support::run_in_process(&registry(), &["why", &path, "--format", "json"]);
         printed.parse::<Json>().unwrap()["search"]["remedies"].as_array().unwrap().len()
     };
 
@@ -199,13 +197,12 @@ fn why_leaves_policies_as_they_are() {
 fn a_sweep_is_not_resumed_with_an_edited_rule() {
     let folder = support::scratch("edited-rule");
     _ = std::fs::remove_dir_all(&folder);
-    let path = support::scratch("edited-rule.json");
     let [file, ..] = callers(&json!({ "balance": { "by": "mine" } }), &json!([]));
-    std::fs::write(&path, file.to_string()).unwrap();
+    let path = scratch_json("edited-rule.json", &file);
 
     let sweep = |first, options: &[&str]| {
         let registry = Registry::standard().with_balancer("mine", "Stays.", move |_| Some(Loyal(first)));
-        let words = ["sweep", path.to_str().unwrap(), "--out", folder.to_str().unwrap(), "--seeds"];
+        let words = ["sweep", &path, "--out", folder.to_str().unwrap(), "--seeds"];
         support::run_in_process(&registry, &[&words, options].concat()).0
     };
     assert_eq!(sweep(0, &["0..2"]), 0);
@@ -228,14 +225,13 @@ impl BalanceRule for Faulty {
 fn the_figures_of_runs_that_a_rule_has_ended_are_marked() {
     let folder = support::scratch("faulty-rule");
     _ = std::fs::remove_dir_all(&folder);
-    let path = support::scratch("faulty-rule.json");
     let [_, file, ..] = callers(&json!({ "balance": { "by": "mine" } }), &json!([]));
-    std::fs::write(&path, file.to_string()).unwrap();
+    let path = scratch_json("faulty-rule.json", &file);
 
     let registry = Registry::standard().with_balancer("mine", "Fails.", |_| Some(Faulty(0)));
     let words = [
         "sweep",
-        path.to_str().unwrap(),
+        &path,
         "--out",
         folder.to_str().unwrap(),
         "--seeds",

@@ -16,7 +16,7 @@ pub mod time_limit;
 
 pub use files::{files_below, files_with_extension, relative_name, root, scratch, text_of};
 pub use generated::assert_current;
-pub use json::{extended, json_of};
+pub use json::{extended, json_of, scratch_json};
 pub use kinds::CopiesOf;
 pub use parallel::in_parallel;
 pub use program::{
