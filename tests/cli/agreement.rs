@@ -1,5 +1,7 @@
 //! A run says the same of itself wherever it does: as text, in its document, in tables, in a sweep of it and on its page.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
 use crate::support::Folder;
@@ -25,17 +27,6 @@ const WARM: &str = r#"{
   "hypothesis": { "always": ["linearizable"] }
 }"#;
 
-/// The rows of a table, as pairs of column and cell.
-fn rows(table: &str) -> Vec<Vec<(&str, &str)>> {
-    let mut lines = table.lines().map(|line| line.split(','));
-    let header: Vec<_> = lines.next().expect("a header").collect();
-    lines.map(|cells| header.iter().copied().zip(cells).collect()).collect()
-}
-
-fn cell<'a>(row: &[(&str, &'a str)], column: &str) -> &'a str {
-    row.iter().find(|(name, _)| *name == column).unwrap_or_else(|| panic!("no column {column}")).1
-}
-
 /// The percentage behind some words of a text.
 fn percentage(text: &str, words: &str) -> f64 {
     let (_, rest) = text.split_once(words).unwrap_or_else(|| panic!("no {words:?} in:\n{text}"));
@@ -50,32 +41,30 @@ fn a_run_says_one_number_everywhere() {
     let sweep = "sweep warm.json --seeds 4..5 --series 250ms --requests --out sweep";
     let summary = folder.run(sweep, 0).stdout;
     let document = folder.document("run warm.json", 0);
-    let [results, swept, requests, series] =
-        ["run/results.csv", "sweep/results.csv", "sweep/requests.csv", "sweep/series.csv"].map(|it| folder.read(it));
-    assert_eq!(results, swept);
+    assert_eq!(folder.read("run/results.csv"), folder.read("sweep/results.csv"));
 
-    let results = &rows(&results)[0];
-    let operations: u64 = cell(results, "operations").parse().expect("a number");
+    let results = &folder.table("run/results.csv")[0];
+    let operations: u64 = results["operations"].parse().expect("a number");
     let count = |name: &str| document["operations"][name].as_u64().expect("a number");
     assert!(count("warm_up") > 50);
     assert_eq!(count("invoked") - count("warm_up"), operations);
     assert!(story.contains(&format!("clients   {} operations in 3s", count("invoked"))), "{story}");
     assert!(story.contains(&format!("{} operations in the warm-up of 500ms", count("warm_up"))), "{story}");
 
-    let (requests, series) = (rows(&requests), rows(&series));
-    let measured = |rows: &[Vec<(&str, &str)>], column: &str| -> Vec<String> {
-        let rows = rows.iter().filter(|row| cell(row, "warm_up") == "false");
-        rows.map(|row| cell(row, column).to_owned()).collect()
+    let (requests, series) = (folder.table("sweep/requests.csv"), folder.table("sweep/series.csv"));
+    let measured = |rows: &[BTreeMap<String, String>], column: &str| -> Vec<String> {
+        let rows = rows.iter().filter(|row| row["warm_up"] == "false");
+        rows.map(|row| row[column].clone()).collect()
     };
     assert_eq!(requests.len() as u64, count("invoked"));
     let outcomes = measured(&requests, "outcome");
     assert_eq!(outcomes.len() as u64, operations);
     let ok = outcomes.iter().filter(|outcome| *outcome == "ok").count();
-    assert_eq!(cell(results, "ok"), ok.to_string());
+    assert_eq!(results["ok"], ok.to_string());
     let invoked = measured(&series, "invoked").into_iter().map(|count| count.parse::<u64>().expect("a number"));
     assert_eq!(invoked.sum::<u64>(), operations);
 
-    let availability: f64 = cell(results, "availability").parse().expect("a share");
+    let availability: f64 = results["availability"].parse().expect("a share");
     assert!((0.5..0.999).contains(&availability), "{availability}");
     assert_eq!(document["availability"].as_f64(), Some(availability));
     assert!((availability - ok as f64 / operations as f64).abs() < 1e-8);
@@ -83,8 +72,8 @@ fn a_run_says_one_number_everywhere() {
     assert!((0.0..0.001).contains(&(availability * 1e2 - said)), "{said}");
     assert_eq!(percentage(&summary, "availability "), said);
     assert!(folder.read("page.html").contains(&format!("\"label\":\"availability\",\"text\":\"{said}%\"")));
-    assert_eq!(document["latency_ns"]["p50"].to_string(), cell(results, "latency_p50_ns"));
-    assert!(measured(&requests, "latency_ns").iter().any(|latency| latency == cell(results, "latency_p50_ns")));
+    assert_eq!(document["latency_ns"]["p50"].to_string(), results["latency_p50_ns"]);
+    assert!(measured(&requests, "latency_ns").iter().any(|latency| *latency == results["latency_p50_ns"]));
 }
 
 #[test]
@@ -115,5 +104,5 @@ fn rows_that_were_kept_without_a_warm_up_say_nothing_of_it() {
     folder.write("old/rows.jsonl", without.collect::<String>());
     std::fs::copy(folder.path("new/scenario.json"), folder.path("old/scenario.json")).expect("the scenario");
     folder.run("collect old --out whole", 0);
-    assert!(rows(&folder.read("whole/requests.csv")).iter().all(|row| cell(row, "warm_up").is_empty()));
+    assert!(folder.column("whole/requests.csv", "warm_up").iter().all(String::is_empty));
 }

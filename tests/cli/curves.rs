@@ -1,7 +1,5 @@
 //! What a study needs of one sweep: curves that start at no fault, and tables with all that was measured.
 
-use std::collections::BTreeMap;
-
 use serde_json::{Value, json};
 
 use crate::support::{Folder, extended};
@@ -9,18 +7,6 @@ use crate::support::{Folder, extended};
 fn folder(test: &str, parts: &Value) -> Folder {
     let file = extended(json!({ "version": 1, "title": "A study", "duration": "2s", "only_measures": true }), parts);
     Folder::new(test).with("s.json", format!("{file:#}"))
-}
-
-/// Reads a table without quoted cells.
-fn table(folder: &Folder, name: &str) -> Vec<BTreeMap<String, String>> {
-    let text = folder.read(name);
-    let mut lines = text.lines().map(|line| line.split(',').map(str::to_owned));
-    let header: Vec<_> = lines.next().unwrap().collect();
-    lines.map(|cells| header.iter().cloned().zip(cells).collect()).collect()
-}
-
-fn column(folder: &Folder, name: &str, header: &str) -> Vec<String> {
-    table(folder, name).into_iter().map(|mut row| row.remove(header).unwrap()).collect()
 }
 
 /// Reads that take 2 ms, and `delay` longer in each direction while the fault lasts. They have to be answered within 25 ms.
@@ -41,7 +27,7 @@ fn delayed(test: &str) -> Folder {
 fn a_curve_starts_at_no_fault() {
     let folder = delayed("neutral-grid");
     folder.run("sweep s.json --vary delay=0ms..10ms:5ms --seeds 0..1 --out o", 0);
-    assert_eq!(column(&folder, "o/results.csv", "answered_latency_mean_ns"), ["2000000", "12000000", "22000000"]);
+    assert_eq!(folder.column("o/results.csv", "answered_latency_mean_ns"), ["2000000", "12000000", "22000000"]);
     folder.check("run o/scenarios/point-0.json", 0, "muted", "");
 
     folder.check("run s.json --set delay=0ms", 2, "", "this adds no latency");
@@ -91,8 +77,8 @@ fn signed_values_are_numbers() {
         }),
     );
     folder.run("sweep s.json --vary error=-80ms..40ms:40ms --seeds 0..1 --out o --plot", 0);
-    assert_eq!(column(&folder, "o/results.csv", "error"), ["-80ms", "-40ms", "0ms", "40ms"]);
-    assert_eq!(column(&folder, "o/results.csv", "error_ns"), ["-80000000", "-40000000", "0", "40000000"]);
+    assert_eq!(folder.column("o/results.csv", "error"), ["-80ms", "-40ms", "0ms", "40ms"]);
+    assert_eq!(folder.column("o/results.csv", "error_ns"), ["-80000000", "-40000000", "0", "40000000"]);
 
     let plot = folder.read("o/plots/throughput.svg");
     assert!([">error (ms)<", ">-80<", ">40<"].iter().all(|label| plot.contains(label)), "{plot}");
@@ -110,7 +96,7 @@ fn the_throughput_of_a_batch_ends_with_its_job() {
         }),
     );
     let printed = folder.run("sweep s.json --vary sessions=1,2,8 --seeds 0..1 --out o", 0).stdout;
-    assert_eq!(column(&folder, "o/results.csv", "throughput_per_second"), ["10", "20", "80"]);
+    assert_eq!(folder.column("o/results.csv", "throughput_per_second"), ["10", "20", "80"]);
     assert!(printed.contains("job.completion_time_ns  800ms"), "{printed}");
 }
 
@@ -134,7 +120,7 @@ fn requests_show_who_read_what_from_where() {
     let folder = replicated("request-columns");
     folder.run("sweep s.json --seeds 0..1 --requests --series 300ms --out o", 0);
 
-    let requests = table(&folder, "o/requests.csv");
+    let requests = folder.table("o/requests.csv");
     let cells = |id: &str| {
         let row = requests.iter().find(|row| row["id"] == id).unwrap();
         ["client", "replica", "value", "found"].map(|header| row[header].as_str())
@@ -144,8 +130,8 @@ fn requests_show_who_read_what_from_where() {
     assert_eq!(cells("reader-15"), ["reader", "db-1", "", "2"]);
 
     // The buckets end at 0.3, 0.6, 0.9, 1.2, 1.5, 1.8 and 2 s.
-    assert_eq!(column(&folder, "o/series.csv", "db-1.lag"), ["1", "0", "0", "1", "0", "0", "0"]);
-    assert_eq!(column(&folder, "o/series.csv", "db-0.lag"), ["0"; 7]);
+    assert_eq!(folder.column("o/series.csv", "db-1.lag"), ["1", "0", "0", "1", "0", "0", "0"]);
+    assert_eq!(folder.column("o/series.csv", "db-0.lag"), ["0"; 7]);
     assert!(!folder.read("o/series.csv").contains("db-0.requests"), "a store does not count its requests");
 }
 
@@ -163,7 +149,7 @@ fn the_replica_of_a_hedged_request_is_the_one_that_answered() {
         }),
     );
     folder.run("sweep s.json --seeds 0..1 --requests --out o", 0);
-    assert_eq!(column(&folder, "o/requests.csv", "replica"), ["api-0"; 5]);
+    assert_eq!(folder.column("o/requests.csv", "replica"), ["api-0"; 5]);
 }
 
 #[test]
@@ -180,9 +166,9 @@ fn the_series_have_the_mean_load_and_queue_of_each_replica() {
         }),
     );
     folder.run("sweep s.json --seeds 0..1 --series 500ms --out o", 0);
-    assert_eq!(column(&folder, "o/series.csv", "api-0.busy"), ["0.6", "0.1"]);
-    assert_eq!(column(&folder, "o/series.csv", "api-0.requests"), ["1.2", "0.1"]);
-    assert_eq!(column(&folder, "o/series.csv", "api-0.queue"), ["0.6", "0"]);
+    assert_eq!(folder.column("o/series.csv", "api-0.busy"), ["0.6", "0.1"]);
+    assert_eq!(folder.column("o/series.csv", "api-0.requests"), ["1.2", "0.1"]);
+    assert_eq!(folder.column("o/series.csv", "api-0.queue"), ["0.6", "0"]);
 }
 
 #[test]
@@ -196,11 +182,11 @@ fn only_a_replica_that_should_have_an_object_lags_without_it() {
         }),
     );
     folder.run("sweep s.json --set replicas=5 --seeds 0..1 --series 500ms --out spread", 0);
-    assert!((0..5).all(|replica| column(&folder, "spread/series.csv", &format!("db-{replica}.lag")) == ["0"]));
+    assert!((0..5).all(|replica| folder.column("spread/series.csv", &format!("db-{replica}.lag")) == ["0"]));
 
     let cut = r#"--set /faults=[{"partition":{"groups":[["db-2"],["db-0","db-1"]],"at":"0s"}}]"#;
     folder.run(&format!("sweep s.json {cut} --seeds 0..1 --series 500ms --out cut"), 0);
-    assert_eq!(["db-1.lag", "db-2.lag"].map(|header| column(&folder, "cut/series.csv", header)), [["0"], ["1"]]);
+    assert_eq!(["db-1.lag", "db-2.lag"].map(|header| folder.column("cut/series.csv", header)), [["0"], ["1"]]);
 }
 
 #[test]
@@ -281,7 +267,7 @@ fn the_quantiles_of_a_client_and_of_a_kind_are_those_of_all_runs_together() {
     );
     folder.run("sweep s.json --seeds 0..47 --requests --out o", 0);
 
-    let (requests, figures) = (table(&folder, "o/requests.csv"), table(&folder, "o/figures.csv"));
+    let (requests, figures) = (folder.table("o/requests.csv"), folder.table("o/figures.csv"));
     for (figure, client) in [("reader.latency_p99_ns", "reader"), ("write_latency_p99_ns", "writer")] {
         let own = requests.iter().filter(|request| request["client"] == client);
         let mut latencies: Vec<u64> = own.map(|request| request["latency_ns"].parse().unwrap()).collect();

@@ -21,15 +21,8 @@ fn logged_queue() -> Json {
 }
 
 /// Returns a column of the first sweep's `requests.csv`.
-fn column(folder: &Folder, title: &str) -> Vec<String> {
-    let table = folder.read("out/requests.csv");
-    let mut rows = table.lines().map(|line| line.split(',').collect::<Vec<_>>());
-    let place = rows.next().unwrap().iter().position(|it| *it == title).expect("a column");
-    rows.map(|row| row[place].to_owned()).collect()
-}
-
 fn numbers(folder: &Folder, title: &str) -> Vec<u64> {
-    column(folder, title).iter().map(|cell| cell.parse().unwrap()).collect()
+    folder.column("out/requests.csv", title).iter().map(|cell| cell.parse().unwrap()).collect()
 }
 
 fn figure(report: &Json, name: &str, subject: (&str, &str)) -> Json {

@@ -74,7 +74,7 @@ fn accepted_weaknesses_stay_and_paths_follow_the_file() {
 fn a_draft_keeps_its_base_its_notes_and_its_parameters() {
     let folder = folder_with("draft", &["draft", "derived"]);
     folder.write("sub/keep", "").run("weaknesses derived.json --repair sub/out.json --report page.html", 0);
-    let out = parsed(&folder.read("sub/out.json"));
+    let out = folder.json("sub/out.json");
 
     assert_eq!(out["extends"], "../draft.json");
     assert_eq!(out["set"]["/services/db/primary_replica/replicas"], 3);
@@ -125,7 +125,7 @@ fn a_parameter_with_one_use_changes_and_a_sweep_follows_its_guard() {
 
     let folder = Folder::new("whole-references");
     folder.write("a.json", file.to_string()).run("weaknesses a.json --repair b.json", 0);
-    let out = parsed(&folder.read("b.json"));
+    let out = folder.json("b.json");
     assert_eq!(
         json!([out["parameters"]["size"], out["services"]["api"]["handler"]["replicas"]]),
         json!([2, "$size"])
@@ -145,7 +145,7 @@ fn a_lone_primary_gets_a_failover_that_loses_no_write() {
 
     let folder = Folder::new("whole-primary");
     folder.write("a.json", file.to_string()).run("weaknesses a.json --repair b.json", 0);
-    let out = parsed(&folder.read("b.json"));
+    let out = folder.json("b.json");
     let store = &out["services"]["api"]["primary_replica"];
     assert_eq!(
         json!([store["replicas"], store["wait_for"]["replicas"], store["failover"]["fence"]]),
@@ -185,7 +185,7 @@ fn no_repair_leaves_more_payments_without_an_order() {
     let hasty = r#"--set /services/app/handler/steps/1/by_endpoint/checkout/0/guards=[{"timeout":"1s"}]"#;
     assert!(folder.read("out.json").contains("bulkhead"));
     let checkout =
-        parsed(&folder.read("out.json"))["services"]["app"]["handler"]["steps"][1]["by_endpoint"]["checkout"].take();
+        folder.json("out.json")["services"]["app"]["handler"]["steps"][1]["by_endpoint"]["checkout"].take();
     assert!(checkout[1]["call"] == "db" && !checkout[1].to_string().contains("bulkhead"), "{checkout}");
     folder.run(&format!("run out.json {agree}"), 0);
     folder.run(&format!("run out.json {agree} {hasty}"), 1);

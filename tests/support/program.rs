@@ -1,5 +1,6 @@
 //! Runs the command line: the binary in a folder of its own, or the library in this process.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
@@ -45,6 +46,18 @@ impl Folder {
 
     pub fn json(&self, name: &str) -> Value {
         serde_json::from_str(&self.read(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+    }
+
+    /// Reads a CSV file without quoted cells. Each row has its cells by their headers.
+    pub fn table(&self, name: &str) -> Vec<BTreeMap<String, String>> {
+        let text = self.read(name);
+        let mut lines = text.lines().map(|line| line.split(',').map(str::to_owned));
+        let header: Vec<_> = lines.next().expect("a header").collect();
+        lines.map(|cells| header.iter().cloned().zip(cells).collect()).collect()
+    }
+
+    pub fn column(&self, name: &str, header: &str) -> Vec<String> {
+        self.table(name).into_iter().map(|mut row| row.remove(header).expect(header)).collect()
     }
 
     pub fn bytes(&self, name: &str) -> Vec<u8> {
