@@ -1,19 +1,25 @@
 //! The epilogue stays open while a write is on its way: in the network, in a handler, or in the backoff of a retry.
 
 use partita::check::Verdict;
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use super::endings::{LATE, UNSAFE, doubts, run};
+use crate::support::extended;
+
+/// Returns a client that appends to four keys ten times a second, unless its further settings say otherwise.
+fn appender(calls: &str, settings: Json) -> Json {
+    let client = json!({
+        "calls": calls, "arrivals": { "constant": "10/s" }, "operations": { "append": 1 }, "keys": { "uniform": { "count": 4 } },
+    });
+    extended(client, &settings)
+}
 
 #[test]
 fn an_attempt_in_the_network_is_awaited() {
     let mut file = json!({
         "version": 1, "title": "The first attempt arrives five seconds late", "duration": "10s",
         "services": { "db": { "single": {} } },
-        "clients": { "app": {
-            "calls": "db", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 },
-            "keys": { "uniform": { "count": 4 } }, "attempt_timeout": "300ms", "resend_writes": true,
-        } },
+        "clients": { "app": appender("db", json!({ "attempt_timeout": "300ms", "resend_writes": true })) },
         "faults": [{ "latency": { "links": { "from": ["app"] }, "add": "5s", "at": "8s", "for": "200ms" } }],
         "hypothesis": { "always": ["doubled"] },
     });
@@ -37,10 +43,7 @@ fn an_attempt_in_a_slow_replica_is_awaited() {
             "db": { "single": {} },
             "h": { "handler": { "replicas": 2, "deadlines": "ignore", "steps": [{ "work": "20ms" }, { "call": "db" }] } },
         },
-        "clients": { "app": {
-            "calls": "h", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 },
-            "keys": { "uniform": { "count": 4 } }, "guards": [{ "retry": { "resend_writes": true } }, { "timeout": "300ms" }],
-        } },
+        "clients": { "app": appender("h", json!({ "guards": [{ "retry": { "resend_writes": true } }, { "timeout": "300ms" }] })) },
         "faults": [{ "slow": { "where": ["h-0"], "at": "9s", "cpu": 300 } }],
         "hypothesis": { "always": ["doubled"] },
     });
@@ -60,10 +63,7 @@ fn an_attempt_in_a_paused_replica_is_awaited() {
             "db": { "single": {} },
             "h": { "handler": { "replicas": 2, "deadlines": "ignore", "steps": [{ "call": "db" }] } },
         },
-        "clients": { "app": {
-            "calls": "h", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 },
-            "keys": { "uniform": { "count": 4 } }, "attempt_timeout": "300ms", "resend_writes": true,
-        } },
+        "clients": { "app": appender("h", json!({ "attempt_timeout": "300ms", "resend_writes": true })) },
         "faults": [{ "pause": { "where": ["h-0"], "at": "5s" } }],
         "hypothesis": { "always": ["doubled"] },
     });
@@ -95,10 +95,7 @@ fn the_backlog_of_a_handler_is_only_late() {
             "p": { "handler": { "deadlines": "ignore", "steps": [{ "work": "300ms" }, { "call": "b" }] } },
             "h": { "handler": { "steps": [{ "call": "a" }, { "call": "p" }] } },
         },
-        "clients": { "app": {
-            "calls": "h", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 },
-            "keys": { "uniform": { "count": 4 } },
-        } },
+        "clients": { "app": appender("h", json!({})) },
         "hypothesis": { "always": [{ "agree": { "stores": ["a", "b"] } }] },
     });
     assert_eq!(run(&file).verdict, Verdict::Holds);
@@ -119,10 +116,7 @@ fn a_redelivery_after_the_epilogue_leaves_the_check_undecided() {
             "q": { "queue": { "visibility_timeout": "2h" } },
             "w": { "handler": { "replicas": 2, "from": { "queue": "q", "at_once": 4 }, "steps": [{ "call": "db" }, { "wait": "300ms" }] } },
         },
-        "clients": { "app": {
-            "calls": "q", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 },
-            "keys": { "uniform": { "count": 4 } },
-        } },
+        "clients": { "app": appender("q", json!({})) },
         "faults": [{ "crash": { "where": ["w-0"], "at": "5s", "permanent": true } }],
         "hypothesis": { "always": ["doubled"] },
     });
@@ -144,10 +138,7 @@ fn an_epilogue_that_runs_out_of_events_names_the_awaited_timeout() {
             "q": { "queue": { "visibility_timeout": "15m" } },
             "w": { "handler": { "replicas": 2, "from": { "queue": "q", "at_once": 8 }, "steps": [{ "call": "db" }, { "wait": "200ms" }] } },
         },
-        "clients": { "app": {
-            "calls": "q", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 },
-            "keys": { "uniform": { "count": 1000 } },
-        } },
+        "clients": { "app": appender("q", json!({ "keys": { "uniform": { "count": 1000 } } })) },
         "faults": [{ "crash": { "where": ["w-0"], "at": "5s", "permanent": true } }],
         "hypothesis": { "always": ["lost_writes", "doubled"] },
     });

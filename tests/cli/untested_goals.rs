@@ -1,8 +1,8 @@
 //! `run` and `hunt` say which goals they have not tested, and name the command that does.
 
-use partita::prelude::{Node, Registry};
+use partita::prelude::Registry;
 
-use crate::support::{CopiesOf, Folder, assert_says, run_in_process, text_of};
+use crate::support::{CopiesOf, Folder, Silent, assert_says, run_in_process, text_of};
 
 /// Returns a folder that has one of the inputs as `design.json`.
 fn folder_with(test: &str, input: &str) -> Folder {
@@ -64,14 +64,6 @@ fn a_hunt_with_nothing_to_check_runs_no_seed() {
 
     // The shop acknowledges writes, which implies a check.
     folder_with("nothing", "shop").check(command, 0, "HOLDS for lost_writes only.", "");
-}
-
-#[derive(Clone)]
-struct Silent;
-
-impl Node for Silent {
-    type Message = std::convert::Infallible;
-    type Timer = ();
 }
 
 #[test]

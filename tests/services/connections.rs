@@ -24,6 +24,15 @@ fn reads(at: &[u64], faults: Json) -> Json {
     })
 }
 
+/// Runs two writes at 100 ms that take a second each, and whose calls time out after 50 ms.
+fn two_slow_writes(mut services: Json) -> Run {
+    services["db"]["host"]["work"] = json!({ "write": "1s" });
+    services["api"]["handler"]["steps"][0]["guards"] = json!([{ "timeout": "50ms" }]);
+    let mut parts = reads(&[], json!([]));
+    parts["clients"]["operations"] = script("write", &[100, 100]);
+    run(&services, &parts)
+}
+
 /// The values of the gauge of connections in a [`traced`] run.
 fn connections(run: &Run) -> Vec<u64> {
     let gauge = run.gauges.iter().find(|gauge| gauge.name == "connections").expect("a gauge");
@@ -57,12 +66,7 @@ fn a_call_waits_for_a_connection_of_its_pool() {
 
 #[test]
 fn a_write_that_times_out_in_the_pool_was_not_done() {
-    let mut services = pooled(1, 1, 100);
-    services["db"]["host"]["work"] = json!({ "write": "1s" });
-    services["api"]["handler"]["steps"][0]["guards"] = json!([{ "timeout": "50ms" }]);
-    let mut parts = reads(&[], json!([]));
-    parts["clients"]["operations"] = script("write", &[100, 100]);
-    let run = run(&services, &parts);
+    let run = two_slow_writes(pooled(1, 1, 100));
     assert_says(&check(&run, "availability").explanation, &["spent waiting for the connection pool of api-0"]);
     let outcomes: Vec<_> = run.history().operations.iter().map(|it| &it.outcome).collect();
     assert!(matches!(outcomes[..], [Outcome::Info(_), Outcome::Fail(_)]), "{outcomes:?}");
@@ -160,12 +164,7 @@ fn a_pool_that_could_not_open_all_connections_waits_for_those_that_it_has() {
 #[test]
 fn a_write_that_waits_in_vain_in_a_short_pool_was_not_done() {
     // The first write holds the only connection until its timeout, which is that of the second one too.
-    let mut services = pooled(1, 10, 1);
-    services["db"]["host"]["work"] = json!({ "write": "1s" });
-    services["api"]["handler"]["steps"][0]["guards"] = json!([{ "timeout": "50ms" }]);
-    let mut parts = reads(&[], json!([]));
-    parts["clients"]["operations"] = script("write", &[100, 100]);
-    let run = run(&services, &parts);
+    let run = two_slow_writes(pooled(1, 10, 1));
     let outcomes: Vec<_> = run.history().operations.iter().map(|it| (&it.outcome, milliseconds(it))).collect();
     assert!(matches!(outcomes[..], [(Outcome::Info(_), 50.0), (Outcome::Fail(_), 50.0)]), "{outcomes:?}");
 }

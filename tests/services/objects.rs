@@ -16,7 +16,7 @@ fn worker(queue: &str, steps: Json) -> Json {
     json!({ "handler": { "replicas": 1, "from": queue, "steps": steps } })
 }
 
-fn single() -> Json {
+pub(super) fn single() -> Json {
     json!({ "single": {} })
 }
 

@@ -11,7 +11,8 @@ use partita::scenario::input::{boolean, count, one_of, service_name};
 use partita::store::QueueReplies;
 use serde_json::{Value as Json, json};
 
-use crate::support;
+use super::objects::single;
+use crate::support::{self, CopiesOf};
 
 const TIMEOUT: Span = Span::from_secs(60);
 
@@ -200,10 +201,6 @@ impl Kinds {
     }
 }
 
-fn store() -> Json {
-    json!({ "single": {} })
-}
-
 fn worker(from: Json, to: &str) -> Json {
     json!({ "handler": { "from": from, "steps": [{ "call": to }] } })
 }
@@ -229,7 +226,7 @@ fn own_kinds_get_the_same_warnings_and_errors() {
             assert_eq!(said.unwrap_or_else(|errors| errors), expected, "{file}");
         }
     };
-    check(|it| json!({ "api": it.router(Some("db")), "db": store() }), "read", &[]);
+    check(|it| json!({ "api": it.router(Some("db")), "db": single() }), "read", &[]);
     check(
         |it| json!({ "api": it.router(Some("b")), "b": it.router(Some("api")) }),
         "read",
@@ -240,7 +237,7 @@ fn own_kinds_get_the_same_warnings_and_errors() {
             let mut api = it.router(Some("db"));
             api.as_object_mut().expect("a service").values_mut().for_each(|kind| kind["replicas"] = json!(2));
             api["scale"] = json!({});
-            json!({ "api": api, "db": store() })
+            json!({ "api": api, "db": single() })
         },
         "read",
         &["\"api\" has no `work` step and no `host.cpu`, so for the autoscaler its cores are never busy"],
@@ -251,7 +248,7 @@ fn own_kinds_get_the_same_warnings_and_errors() {
         &["\"c\" calls \"api\", a cache without a service behind it"],
     );
     fn with_cache(cache: Json) -> Json {
-        json!({ "api": { "handler": { "steps": [{ "call": "db", "cache": "m" }] } }, "m": cache, "db": store() })
+        json!({ "api": { "handler": { "steps": [{ "call": "db", "cache": "m" }] } }, "m": cache, "db": single() })
     }
     check(|it| with_cache(it.cache(None)), "read", &[]);
     check(
@@ -260,7 +257,7 @@ fn own_kinds_get_the_same_warnings_and_errors() {
         &["\"api\" names \"m\" as the cache of a call, which stands in front of a service"],
     );
     check(|it| json!({ "api": it.queue(json!({})) }), "write", &["no handler consumes the queue \"api\""]);
-    check(|it| json!({ "api": it.queue(json!({})), "w": worker(json!("api"), "db"), "db": store() }), "write", &[]);
+    check(|it| json!({ "api": it.queue(json!({})), "w": worker(json!("api"), "db"), "db": single() }), "write", &[]);
     check(
         |it| json!({ "api": it.queue(json!({})), "w": worker(json!("api"), "api") }),
         "write",
@@ -269,7 +266,7 @@ fn own_kinds_get_the_same_warnings_and_errors() {
     check(
         |it| {
             let worker = worker(json!({ "queue": "api", "acknowledge": "before" }), "db");
-            json!({ "api": it.queue(json!({ "replies": "done" })), "w": worker, "db": store() })
+            json!({ "api": it.queue(json!({ "replies": "done" })), "w": worker, "db": single() })
         },
         "write",
         &["\"w\" acknowledges before the work, so the senders to \"api\" are told \"done\" too early"],
@@ -285,12 +282,12 @@ fn own_kinds_have_the_same_topology() {
         own
     };
     let cached =
-        topology(|it| json!({ "api": it.router(Some("m")), "m": it.cache(Some("db")), "db": store() }), "read");
+        topology(|it| json!({ "api": it.router(Some("m")), "m": it.cache(Some("db")), "db": single() }), "read");
     assert_eq!(cached.indispensable.iter().map(|it| &*it.name).collect::<Vec<_>>(), ["api", "m", "db"]);
     let queued = topology(
         |it| {
             let queue = it.queue(json!({ "max_receives": 4 }));
-            json!({ "api": it.router(Some("q")), "q": queue, "w": worker(json!("q"), "db"), "db": store() })
+            json!({ "api": it.router(Some("q")), "q": queue, "w": worker(json!("q"), "db"), "db": single() })
         },
         "write",
     );
@@ -315,7 +312,8 @@ fn own_kinds_get_the_same_verdicts() {
     };
     // Another client writes to the store, and the cache keeps the first value: 19 of the 20 reads are hits.
     let stale = |it: Kinds| {
-        let mut file = file(json!({ "api": it.router(Some("m")), "m": it.cache(Some("db")), "db": store() }), "read");
+        let mut file =
+            file(json!({ "api": it.router(Some("m")), "m": it.cache(Some("db")), "db": single() }), "read");
         file["clients"]["w"] =
             json!({ "calls": "db", "arrivals": { "constant": "5/s" }, "operations": { "write": 1 } });
         file["clients"]["c"]["keys"] = json!("single");
@@ -331,7 +329,7 @@ fn own_kinds_get_the_same_verdicts() {
             let steps = json!([{ "call": "gate", "version": version }]);
             let worker = json!({ "handler": { "from": { "queue": "q", "acknowledge": "before" }, "steps": steps } });
             let gate = json!({ "handler": { "steps": [{ "understands": 0 }, { "call": "db" }] } });
-            let services = json!({ "api": it.router(Some("q")), "q": it.queue(json!({})), "w": worker, "gate": gate, "db": store() });
+            let services = json!({ "api": it.router(Some("q")), "q": it.queue(json!({})), "w": worker, "gate": gate, "db": single() });
             let no_dead_letters = json!({ "of": "q", "figure": { "name": "dead_letters", "at_most": 0 } });
             expecting(file(services, "write"), json!(["lost_writes", no_dead_letters]))
         }
@@ -350,7 +348,7 @@ fn own_kinds_get_the_same_explanations() {
     let explain = |fault: Json, expectation: Json, expected: &str| {
         let [built_in, own] = [Kinds::BuiltIn, Kinds::Own].map(|it| {
             let mut file =
-                file(json!({ "api": it.router(Some("m")), "m": it.cache(Some("db")), "db": store() }), "write");
+                file(json!({ "api": it.router(Some("m")), "m": it.cache(Some("db")), "db": single() }), "write");
             (file["network"], file["clients"]["c"]["timeout"]) =
                 (json!({ "latency": "1ms", "tcp": false }), json!("900ms"));
             file["duration"] = json!("4s");
@@ -385,13 +383,13 @@ fn inserts_by_the_client_are_a_read_and_a_write() {
     let quorum = || json!({ "api": Kinds::BuiltIn.router(Some("db")), "db": { "quorum": {} } });
     assert_eq!(warnings(quorum(), "by_client"), [""; 0]);
     assert_eq!(warnings(quorum(), "by_service"), ["\"c\" requests `insert`, but \"db\" has no such operation"]);
-    let queued = json!({ "api": { "queue": {} }, "w": worker(json!("api"), "db"), "db": store() });
+    let queued = json!({ "api": { "queue": {} }, "w": worker(json!("api"), "db"), "db": single() });
     assert_eq!(
         warnings(queued, "by_client"),
         ["\"c\" requests `read` for each `insert`, but \"api\" has no such operation"]
     );
     let fork = json!({ "by_request": { "reads": [{ "call": "copy" }], "writes": [{ "call": "db" }] } });
-    let forked = json!({ "api": { "handler": { "steps": [fork] } }, "copy": store(), "db": store() });
+    let forked = json!({ "api": { "handler": { "steps": [fork] } }, "copy": single(), "db": single() });
     let needed = scenario(forked, "by_client").topology().indispensable;
     assert_eq!(needed.iter().map(|it| &*it.name).collect::<Vec<_>>(), ["api", "copy", "db"]);
 }
@@ -418,17 +416,9 @@ impl Node for Census {
     }
 }
 
-impl Protocol for Census {
-    type Node = Self;
-
-    fn node(&self, _: Birth) -> Self {
-        Self
-    }
-}
-
 #[test]
 fn an_own_store_sees_only_its_shard_and_never_the_keys_of_another() {
-    let registry = registry().with("census", "A store.", 2..=2, |_| Some(Census));
+    let registry = registry().with("census", "A store.", 2..=2, |_| Some(CopiesOf(Census)));
     let answers = |kinds: Kinds| {
         let mut file = file(
             json!({ "api": kinds.router(Some("db")), "db": { "census": {}, "shards": { "count": 3 } } }),

@@ -6,11 +6,11 @@ use partita::check::Verdict;
 use partita::load::Outcome;
 use partita::scenario::{Registry, Run};
 use partita::store::RarePoint;
-use partita_host::{Node, Tag};
+use partita_host::Tag;
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value, json};
 
-use crate::support::{CopiesOf, refuted_checks, run_file, run_file_traced, try_read, try_read_with};
+use crate::support::{CopiesOf, Silent, refuted_checks, run_file, run_file_traced, try_read, try_read_with};
 
 /// Three seconds of a store and of sessions that keep it busy.
 fn scenario(store: &Value, maybe: &Value) -> Value {
@@ -308,17 +308,9 @@ fn names_are_checked_where_every_kind_declares_its_points() {
     assert!(broken.is_err_and(|says| !says.contains("nonsense")));
 }
 
-#[derive(Clone)]
-struct Mute;
-
-impl Node for Mute {
-    type Message = std::convert::Infallible;
-    type Timer = ();
-}
-
 #[test]
 fn a_kind_that_declares_no_points_may_have_any() {
-    let registry = Registry::standard().with("silence", "It says nothing.", 1..=3, |_| Some(CopiesOf(Mute)));
+    let registry = Registry::standard().with("silence", "It says nothing.", 1..=3, |_| Some(CopiesOf(Silent)));
     let mut scenario = scenario(&json!({ "silence": {} }), &json!({ "whatever": 0.1 }));
     assert!(try_read_with(&scenario, &registry).is_ok());
     scenario["services"]["other"] = json!({ "raft": {} });

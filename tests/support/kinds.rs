@@ -13,3 +13,12 @@ impl<N: Node + Clone + Send + Sync> Protocol for CopiesOf<N> {
         self.0.clone()
     }
 }
+
+/// A node that answers nothing.
+#[derive(Clone)]
+pub struct Silent;
+
+impl Node for Silent {
+    type Message = std::convert::Infallible;
+    type Timer = ();
+}
