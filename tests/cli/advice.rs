@@ -179,10 +179,7 @@ fn a_backlog_that_a_change_works_off_is_not_its_price() {
 fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
     let report = output("why", "dead-letters", &[]);
     let (remedy, trade_off) = report.split_once("trade-off").unwrap();
-    assert!(
-        remedy.contains("remedy orders: remove max_receives") && remedy.contains("holds if \"db-down\" lasts 45s"),
-        "{report}"
-    );
+    assert_says(remedy, &["remedy orders: remove max_receives", "holds if \"db-down\" lasts 45s"]);
     assert!(remedy.contains("gives up the limit of 3 on the deliveries of a message that always fails"), "{report}");
     assert!(
         trade_off
@@ -211,10 +208,8 @@ fn a_change_that_postpones_a_rollout_is_no_remedy() {
     let drain = r#"/faults/0/rolling_restart/drain={"delay":"1m","grace":"1m"}"#;
     let file = support::root().join("tests/cli/advice/resend-doubles.json");
     let (code, report, _) = run_in_process(&Registry::standard(), &["run", file.to_str().unwrap(), "--set", drain]);
-    assert!(
-        code == 3 && report.contains("The expectation holds. The load did not fully test 1 rollout."),
-        "{report}"
-    );
+    assert_eq!(code, 3, "{report}");
+    assert_says(&report, &["The expectation holds. The load did not fully test 1 rollout."]);
 
     // The new version fails every request, but it is ready only after the load has ended.
     let to = r#"/faults/0/rolling_upgrade/to/handler={"replicas":3,"steps":["fail"],"health":{"readiness":{"initial_delay":"1m"}}}"#;
@@ -295,8 +290,8 @@ fn a_price_names_the_defences_that_this_scenario_does_not_need() {
         (r#"/services/reader/handler/from/on_failure="retry""#.to_owned(), "at-most-once writes"),
     ];
     for (change, lost) in cases {
-        let compared = folder.run(&format!("compare s.json --set-b {change} --price --format json"), 0).stdout;
-        let given_up = serde_json::from_str::<Json>(&compared).unwrap()["gives_up"].to_string();
+        let given_up =
+            folder.document(&format!("compare s.json --set-b {change} --price"), 0)["gives_up"].to_string();
         assert!(given_up.contains(lost), "{change}: {given_up}");
     }
 }

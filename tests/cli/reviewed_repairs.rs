@@ -163,8 +163,6 @@ fn a_synchronous_standby_comes_with_a_spare_one() {
 fn the_obvious_change_says_why_it_is_no_remedy() {
     let bench = Workbench::new("cache", &text_of("tests/cli/whole_repairs/one-cache.json"));
     let row = bench.search("redundancy:cache.single", "")["remedies"][0].take();
-    assert!(
-        text(&row["change"]).contains("replicas 1 -> 2") && text(&row["harm_words"]).contains("stale reads"),
-        "{row:#}"
-    );
+    assert_says(text(&row["change"]), &["replicas 1 -> 2"]);
+    assert_says(text(&row["harm_words"]), &["stale reads"]);
 }

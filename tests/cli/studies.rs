@@ -1,6 +1,6 @@
 //! Studies: parameters, sweeps that grow, plans for schedulers, and loads from files.
 
-use crate::support::Folder;
+use crate::support::{Folder, assert_says};
 
 const STUDY: &str = r#"{
   "version": 1, "title": "A queue", "duration": "1s", "only_measures": true,
@@ -45,10 +45,7 @@ fn parameters_are_columns_of_numbers_and_axes_of_plots() {
     let table = folder.read("o/figures.csv");
     assert!(table.starts_with("scenario,variant,rate_per_s,figure,"), "{table}");
     for (point, throughput) in [("small,50", 50), ("small,200", 100), ("large,200", 199)] {
-        assert!(
-            table.contains(&format!("q.json,{point},throughput_per_second,2,0,{throughput},")),
-            "{point}: {table}"
-        );
+        assert_says(&table, &[&format!("q.json,{point},throughput_per_second,2,0,{throughput},")]);
     }
     let plot = folder.read("o/plots/throughput.svg");
     assert!([">small<", ">large<", ">rate (1/s)<", ">200<"].iter().all(|text| plot.contains(text)), "{plot}");

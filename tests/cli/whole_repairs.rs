@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::{Folder, by_tier, text_of};
+use crate::support::{Folder, assert_says, by_tier, text_of};
 
 /// Round robin keeps sending half of the requests to a bad replica.
 const TINY: &str = r#"{
@@ -165,10 +165,8 @@ fn a_change_that_harms_or_refuses_users_is_only_offered() {
         assert_eq!(folder.bytes("out.json"), folder.bytes(&format!("{name}.json")));
 
         let decision = &result["decisions"][0];
-        assert!(
-            decision["edits"].to_string().contains(change) && decision["description"].to_string().contains(reason),
-            "{decision}"
-        );
+        assert_says(&decision["edits"].to_string(), &[change]);
+        assert_says(&decision["description"].to_string(), &[reason]);
     }
 }
 

@@ -6,7 +6,7 @@ use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{figure, milliseconds, of_service, script};
-use crate::support::{run_file, run_file_traced, try_read};
+use crate::support::{assert_says, run_file, run_file_traced, try_read};
 
 fn system(cache: Json, operations: Json, fault: Json) -> Json {
     let mut file = json!({
@@ -152,11 +152,7 @@ fn threads_that_ignore_deadlines_fill_up_while_a_cache_hangs() {
 
     file["services"]["api"]["handler"]["deadlines"] = json!("ignore");
     let run = run_file(&file, 1);
-    assert!(
-        run.checks[0].explanation.contains(r#"The calls to "redis" held most workers of "api""#),
-        "{:?}",
-        run.checks
-    );
+    assert_says(&run.checks[0].explanation, &[r#"The calls to "redis" held most workers of "api""#]);
 }
 
 #[test]

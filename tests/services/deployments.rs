@@ -25,8 +25,7 @@ fn rollout(drain: &Json) -> Json {
 
 #[track_caller]
 fn assert_cause(run: &Run, cause: &str) {
-    let explanation = &check(run, "availability").explanation;
-    assert!(explanation.contains(cause), "{explanation}");
+    assert_says(&check(run, "availability").explanation, &[cause]);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{asked, script, unanswered};
-use crate::support::{extended, read, reviews, run_file, run_file_traced, try_read};
+use crate::support::{assert_says, extended, read, reviews, run_file, run_file_traced, try_read};
 
 fn fault(how: &str) -> Json {
     let mut fault = match how {
@@ -138,11 +138,7 @@ fn the_cause_names_the_timer_that_ends_the_harm() {
     let mut file = channel(pings(), "pause");
     file["clients"]["c"]["timeout"] = json!("1m");
     let run = run_file(&file, 1);
-    assert!(
-        run.checks[0].explanation.contains("a `keepalive` ping had no answer: the fault \"pause-1\""),
-        "{:?}",
-        run.checks
-    );
+    assert_says(&run.checks[0].explanation, &["a `keepalive` ping had no answer: the fault \"pause-1\""]);
 }
 
 #[test]

@@ -7,6 +7,7 @@ use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, located_errors, of_service, run, traced};
+use crate::support::assert_says;
 
 fn shop(steps: Json) -> Json {
     json!({ "api": { "handler": { "steps": steps } }, "a": { "single": {} }, "b": { "raft": {} } })
@@ -64,10 +65,7 @@ fn agree_finds_half_done_operations_also_of_side_writes() {
         let agree = check(&broken, "agree");
         assert_eq!(agree.verdict, Verdict::Refuted(Class::Safety));
         assert!(agree.observed.starts_with(&format!("{failed} of ")), "{agree:?}");
-        assert!(
-            agree.explanation.contains("is in \"a\", but not in \"b\". The write was never sent to \"b\"."),
-            "{agree:?}"
-        );
+        assert_says(&agree.explanation, &["is in \"a\", but not in \"b\". The write was never sent to \"b\"."]);
         assert!(agree.explanation.contains("reached a `fail` step"), "{agree:?}");
         assert_eq!(with(json!({ "call": "a", "as": "append", "times": 2, "undo": {} })).verdict, Verdict::Holds);
     }

@@ -7,7 +7,7 @@ use partita_check::{Quantity, Subject, Verdict};
 use partita_host::{Passage, Value};
 use serde_json::{Value as Json, json};
 
-use crate::support::{check, figure, read, run_file, run_file_traced, try_read};
+use crate::support::{assert_says, check, figure, read, run_file, run_file_traced, try_read};
 
 fn http() -> Json {
     json!({})
@@ -58,12 +58,6 @@ fn ends(file: &Json) -> Vec<(u64, bool)> {
 fn last_failure_millis(run: &Run) -> u64 {
     let failed = run.history().operations.iter().filter(|it| !it.outcome.is_answered());
     failed.map(|it| it.invoked.as_nanos() / 1_000_000).max().unwrap()
-}
-
-#[track_caller]
-fn assert_explains(run: &Run, parts: &[&str]) {
-    let explanation = &run.checks[0].explanation;
-    assert!(parts.iter().all(|part| explanation.contains(part)), "{explanation}");
 }
 
 fn judging_recovery(mut file: Json) -> Json {
@@ -127,7 +121,7 @@ fn a_silent_connection_is_reset_and_its_writes_stay_uncertain() {
 
     let run = run_file(&file, 1);
     assert!(matches!(run.history().operations[0].outcome, Outcome::Info(_)));
-    assert_explains(&run, &["within `reconnect_after`", "\"cut\""]);
+    assert_says(&run.checks[0].explanation, &["within `reconnect_after`", "\"cut\""]);
 }
 
 #[test]
@@ -178,7 +172,7 @@ fn packet_loss_costs_time_instead_of_answers() {
     assert!((21..=59).contains(&run.messages.iter().filter(|it| is_late(&it.passage)).count()));
     assert!(run.messages.iter().all(|it| it.passage != Passage::Lost), "the shrinker would turn it into a drop");
     assert_eq!(check(&run, "availability").verdict, Verdict::Holds);
-    assert_explains(&run, &["waiting for a TCP retransmission", "the network had lost packets"]);
+    assert_says(&run.checks[0].explanation, &["waiting for a TCP retransmission", "the network had lost packets"]);
 
     file["services"]["api"]["tcp"] = json!(false);
     assert!(check(&run_file(&file, 1), "availability").explanation.contains("TCP would resend"));
@@ -210,7 +204,7 @@ fn a_long_cut_outlasts_its_end_on_a_shared_connection() {
 
     let run = run_file(&file(grpc()), 1);
     assert!(last_failure_millis(&run).abs_diff(1_000 + 51_510 - 300) <= 50);
-    assert_explains(&run, &["TCP retransmission", "after the fault \"cut\"", "still suffered 21."]);
+    assert_says(&run.checks[0].explanation, &["TCP retransmission", "after the fault \"cut\"", "still suffered 21."]);
     assert!(run.unavailable_by_design.iter().filter(|&&excused| excused).count() <= 30 * 20 + 1);
 }
 
@@ -221,7 +215,10 @@ fn a_caller_reconnects_only_at_its_next_attempt() {
     let file = |tcp| judging_recovery(system(tcp, crash.clone(), steady("10/s", "1s")));
     let run = run_file(&file(grpc()), 1);
     assert!((34_400..=51_800).contains(&(last_failure_millis(&run) - 1_000)));
-    assert_explains(&run, &["had not yet reconnected to api-0 after the fault \"down\"", "`reconnect_backoff`"]);
+    assert_says(
+        &run.checks[0].explanation,
+        &["had not yet reconnected to api-0 after the fault \"down\"", "`reconnect_backoff`"],
+    );
 
     for tcp in [http(), json!({ "reconnect_backoff": { "max": "500ms" } })] {
         assert_eq!(run_file(&file(tcp), 1).verdict, Verdict::Holds);
