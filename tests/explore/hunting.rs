@@ -242,15 +242,9 @@ fn a_kind_gets_no_fault_that_it_does_not_tolerate() {
 }
 
 #[test]
-fn a_report_names_the_direction_of_a_cut() {
+fn a_report_names_the_direction_of_a_cut_and_of_a_lost_message() {
     for options in [&[][..], &["--details"]] {
-        assert!(printed("run", "story-direction", options).contains("the links from store-0 to store-1, store-2"));
-    }
-}
-
-#[test]
-fn a_report_names_the_direction_and_the_fate_of_a_message() {
-    for options in [&[][..], &["--details"]] {
+        assert_says(&printed("run", "story-direction", options), &["the links from store-0 to store-1, store-2"]);
         assert_says(&printed("run", "message-direction", options), &["from store-2 to store-0 is lost"]);
     }
 }

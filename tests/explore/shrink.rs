@@ -12,7 +12,7 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use serde_json::{Value, json};
 
-use crate::support::{assert_says, bundled, read, run};
+use crate::support::{assert_says, bundled, in_parallel, read, run};
 
 /// A register that forgets what it did not sync, with faults and clients of which most do not matter.
 fn scenario(seed: u64, crash_at: u64, decoys: usize, clients: usize) -> Scenario {
@@ -433,26 +433,8 @@ fn check_soundness(family: &'static Family) {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn shrinking_what_a_single_node_forgets_is_sound() {
-    check_soundness(&FAMILIES[0]);
-}
-
-#[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn shrinking_what_a_register_does_not_ask_is_sound() {
-    check_soundness(&FAMILIES[1]);
-}
-
-#[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn shrinking_what_a_log_forgets_is_sound() {
-    check_soundness(&FAMILIES[2]);
-}
-
-#[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn shrinking_the_failure_of_one_of_two_services_is_sound() {
-    check_soundness(&FAMILIES[3]);
+fn shrinking_is_sound_for_every_family() {
+    in_parallel(&FAMILIES.each_ref(), |&family| check_soundness(family));
 }
 
 /// Without the outage, two requests before the first election fail the expectation too, but for another reason.
