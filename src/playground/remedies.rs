@@ -9,7 +9,7 @@ use partita_explore::Pool;
 use partita_explore::needed_faults::NeededFaults;
 use partita_explore::origin::Origin;
 use partita_report::remedies_document;
-use partita_scenario::{Document, Problems, Registry, Run, RunOptions, Scenario};
+use partita_scenario::{Document, Needs, Problems, Registry, Run, Scenario};
 
 use super::request::EditorText;
 use super::runs::simulate;
@@ -26,8 +26,7 @@ pub(super) fn why(
     tell: &mut dyn FnMut(Value),
 ) -> Result<Value, Problems> {
     let (document, scenario) = of.scenario(registry)?;
-    let options = RunOptions { seed: of.seed.unwrap_or(scenario.seed), keep_trace: false };
-    let run = simulate(&document, &scenario, options)?;
+    let run = simulate(&document, &scenario, of.seed.unwrap_or(scenario.seed), Needs::CAUSES)?;
     if run.verdict.class().is_none() {
         return Ok(json!({ "verdict": run.verdict.name() }));
     }
@@ -74,7 +73,7 @@ impl Page<'_> {
 
 impl Inquirer for Page<'_> {
     fn examine(&self, scenario: &Scenario, seed: u64) -> Option<(Run, Vec<NeededFaults>)> {
-        Some((simulate(self.design?, scenario, RunOptions { seed, keep_trace: false }).ok()?, Vec::new()))
+        Some((simulate(self.design?, scenario, seed, Needs::CAUSES).ok()?, Vec::new()))
     }
 
     fn show_progress(&self, share: f64, runs: u64) {

@@ -9,9 +9,7 @@ use partita_explore::{
     Detail, Estimate, Failure, FailureGroup, Hunt, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
 };
 use partita_report::{HuntReport, Side, digest, integer, page_document, shrunk_steps};
-use partita_scenario::{
-    Check, Control, ControlKind, Document, Needs, Problems, Registry, Run, RunOptions, Scenario, Setting,
-};
+use partita_scenario::{Check, Control, ControlKind, Document, Needs, Problems, Registry, Run, Scenario, Setting};
 
 use super::IS_SIMULATING;
 use super::request::EditorText;
@@ -19,6 +17,9 @@ use super::texts::{listed, unrunnable};
 
 /// The confidence of intervals.
 const CONFIDENCE: f64 = 0.95;
+
+/// The needs of a run that the page shows.
+pub(super) const PAGE: Needs<'_> = Needs { page: true, ..Needs::CAUSES };
 
 /// Reads a scenario without running it, and returns its text, seed, warnings and controls.
 pub(super) fn read(registry: &Registry, written: &EditorText) -> Result<Value, Problems> {
@@ -73,19 +74,22 @@ pub(super) fn run(registry: &Registry, sides: &[EditorText], measures: &[Measure
 
 fn play(registry: &Registry, written: &EditorText) -> Result<(Document, Scenario, Run), Problems> {
     let (document, scenario) = written.scenario(registry)?;
-    let options = RunOptions { seed: written.seed.unwrap_or(scenario.seed), keep_trace: true };
-    let run = simulate(&document, &scenario, options)?;
+    let run = simulate(&document, &scenario, written.seed.unwrap_or(scenario.seed), PAGE)?;
     Ok((document, scenario, run))
 }
 
-pub(super) fn simulate(document: &Document, scenario: &Scenario, options: RunOptions) -> Result<Run, Problems> {
+pub(super) fn simulate(
+    document: &Document,
+    scenario: &Scenario,
+    seed: u64,
+    needs: Needs<'_>,
+) -> Result<Run, Problems> {
     let needs = Needs {
-        page: options.keep_trace,
         accepts_cancelled_run: true,
         is_simulating: |is_simulating| IS_SIMULATING.set(is_simulating),
-        ..Needs::CAUSES
+        ..needs
     };
-    scenario.run_with(options.seed, needs).map_err(|error| unrunnable(document, &error))
+    scenario.run_with(seed, needs).map_err(|error| unrunnable(document, &error))
 }
 
 /// Runs with many seeds, up to the first failure if only that is wanted.
@@ -99,7 +103,7 @@ pub(super) fn sweep(
     let first = first.unwrap_or(scenario.seed);
     let mut rows = Vec::new();
     for (index, seed) in (0..).zip(first..first.saturating_add(count)) {
-        let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
+        let run = simulate(&document, &scenario, seed, Needs::FIGURES)?;
         let digest = digest(run.digest().value());
         let checks: Vec<_> = run.checks.iter().map(check).collect();
         let expectations = run.by_expectation().into_iter();
@@ -144,9 +148,10 @@ pub(super) fn hunt(
     let mut doubt = None;
 
     for seed in 0..count {
-        let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
+        let run = simulate(&document, &scenario, seed, Needs::FIGURES)?;
         hunt.add(&run);
         if let Some((_, found)) = &hunt.found {
+            let run = simulate(&document, &scenario, seed, Needs::CAUSES)?;
             let kept = Origin::new(&document, FoundBy::seeds_of(&scenario), seed).written_into(&run.resolved);
             return Ok(json!({ "seed": seed.to_string(), "failure": failure(found), "text": format!("{kept:#}\n") }));
         }

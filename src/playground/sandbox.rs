@@ -4,9 +4,9 @@ use serde_json::{Value, json};
 
 use crate::course::sandbox::{Action, MOST_ACTIONS, Sandbox, turns};
 use partita_report::{Side, page_document};
-use partita_scenario::{Problems, Registry, RunOptions};
+use partita_scenario::{Problems, Registry};
 
-use super::runs::simulate;
+use super::runs::{PAGE, simulate};
 
 /// Returns the scenario of some actions, the page of its run, and the outcome of each action.
 pub(super) fn play(registry: &Registry, task: &Sandbox, store: usize, actions: &[Action]) -> Result<Value, Problems> {
@@ -17,7 +17,7 @@ pub(super) fn play(registry: &Registry, task: &Sandbox, store: usize, actions: &
     };
 
     let (document, scenario) = task.scenario(store, actions, registry)?;
-    let run = simulate(&document, &scenario, RunOptions { seed: scenario.seed, keep_trace: true })?;
+    let run = simulate(&document, &scenario, scenario.seed, PAGE)?;
     let turns = turns(actions, &run);
 
     let mut reply = json!({

@@ -53,7 +53,7 @@ use partita_scenario::{Document, Provenance, Registry, Run, Scenario};
 use changed_design::TestedFile;
 use environment::Environment;
 use regressions::{Regressions, inform, warn};
-use runs::{play, traced};
+use runs::{play, screen, traced};
 
 pub(crate) use regressions::write_whole_with;
 #[cfg(feature = "cli")]
@@ -268,7 +268,7 @@ impl Property {
             let case = case?;
             let run = tester.run(&case)?;
             if case.scenario.expectations_set_aside().is_some() {
-                hunted.get_or_insert((case.scenario, Hunt::default())).1.add(&run);
+                hunted.get_or_insert_with(|| (case.scenario.clone(), Hunt::default())).1.add(&run);
             }
             if !has_warned {
                 for note in run.mistakes.iter().chain(&run.spared_by_chaos) {
@@ -278,22 +278,19 @@ impl Property {
             }
             tally.add(&run);
             if run.verdict != Verdict::Holds {
-                inconclusive = inconclusive.or(Some(run));
+                inconclusive = inconclusive.or(Some(case));
             }
         }
         let held = tally.held;
         match inconclusive {
-            Some(run) if held == 0 => Err(format!(
-                "No run put the hypothesis to the test; the first has seed {}:\n\n{}",
-                run.seed,
-                failed_story(&run)
-            )),
+            Some(case) if held == 0 => {
+                Err(format!("No run put the hypothesis to the test; the first has {}", case.story()?))
+            }
             None if held == 0 => Err("There was nothing to run: no seeds, or PARTITA_CASES=0.".to_owned()),
-            Some(run) if hunted.as_ref().is_some_and(|(_, hunt)| hunt.is_inconclusive()) => Err(format!(
-                "Only {held} of {} runs put the hypothesis to the test; the first that did not has seed {}:\n\n{}",
+            Some(case) if hunted.as_ref().is_some_and(|(_, hunt)| hunt.is_inconclusive()) => Err(format!(
+                "Only {held} of {} runs put the hypothesis to the test; the first that did not has {}",
                 held + tally.inconclusive,
-                run.seed,
-                failed_story(&run)
+                case.story()?
             )),
             _ => {
                 if let Some((scenario, hunt)) = &hunted {
@@ -328,6 +325,14 @@ impl Property {
 struct Case {
     scenario: Scenario,
     seed: u64,
+}
+
+impl Case {
+    /// Returns its seed, and the story of a repeat of its run.
+    fn story(&self) -> Result<String, String> {
+        let run = quietly(|| play(&self.scenario, self.seed, false))?;
+        Ok(format!("seed {}:\n\n{}", self.seed, failed_story(&run)))
+    }
 }
 
 /// The cases of a test that have not failed.
@@ -477,7 +482,13 @@ impl Tester<'_> {
     /// Runs a case, and returns the run if it does not fail, or else the story of the shrunk failure.
     fn run(&self, case: &Case) -> Result<Run, String> {
         let Case { scenario, seed } = case;
-        let run = play(scenario, *seed, self.environment.checks_determinism)?;
+
+        // The property of random scenarios may read any part of a run.
+        let run = if self.file.is_some() && !self.environment.checks_determinism {
+            screen(scenario, *seed, |run| self.wanted_failure(scenario, run).is_some())?
+        } else {
+            play(scenario, *seed, self.environment.checks_determinism)?
+        };
         let Some(failure) = self.wanted_failure(scenario, &run) else { return Ok(run) };
 
         let judge = |run: &Run| self.failure(run);

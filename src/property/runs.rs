@@ -3,7 +3,7 @@
 use partita_explore::{quietly, recheck};
 use partita_host::End;
 use partita_report::{TraceFile, causes_of_nondeterminism, difference, failed_story};
-use partita_scenario::{Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Folding, Run, RunError, RunOptions, Scenario};
 
 /// Repeats a run with its trace, without printing its panics again.
 pub(super) fn traced(scenario: &Scenario, seed: u64) -> Result<Run, String> {
@@ -18,6 +18,25 @@ pub(super) fn play(scenario: &Scenario, seed: u64, twice: bool) -> Result<Run, S
         Some(End::Unsupported { .. }) => Err(format!("Seed {seed} of {:?}:\n{}", scenario.title, failed_story(&run))),
         _ => Ok(run),
     }
+}
+
+/// As [`play`], but a run that does not fail has only its verdict and its figures, as in a sweep. The records that explain a failure
+/// cost time and memory, so only a failure is repeated with them.
+pub(super) fn screen(scenario: &Scenario, seed: u64, fails: impl Fn(&Run) -> bool) -> Result<Run, String> {
+    let first = scenario.folded(Folding::FIGURES).measure(seed).map_err(|error| cannot_run(scenario, &error))?;
+    if !fails(&first) && !matches!(first.ended_early, Some(End::Unsupported { .. })) {
+        return Ok(first);
+    }
+
+    let run = quietly(|| play(scenario, seed, false))?;
+    if (run.digest().value(), run.verdict) == (first.digest().value(), first.verdict) {
+        return Ok(run);
+    }
+
+    // A failure that does not repeat must not pass, even if all later runs agree.
+    quietly(|| play_twice(scenario, seed))?;
+    let head = format!("The first run of seed {seed} of {:?} differs from its repeats.", scenario.title);
+    Err(format!("{head}\n{}\n{}", failed_story(&first), causes_of_nondeterminism(&first)))
 }
 
 fn cannot_run(scenario: &Scenario, error: &RunError) -> String {
