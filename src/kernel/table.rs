@@ -5,8 +5,8 @@ use std::marker::PhantomData;
 
 /// A map from a small key to a value, with a fixed hash function.
 ///
-/// The order of its slots means nothing, so nothing may come to depend on it: its entries can be seen only
-/// [sorted](Self::sorted), which takes time. Two keys are the same if they convert to the same number.
+/// The order of its slots means nothing, so no result may depend on it: use its entries
+/// [sorted](Self::sorted), unless their order cannot matter. Two keys are the same if they convert to the same number.
 ///
 /// It uses Fibonacci hashing, under which consecutive keys hardly ever collide, and linear probing. A removal shifts later entries
 /// back, so there are no tombstones (Knuth, The Art of Computer Programming 3, section 6.4, theorem S and algorithm R).
@@ -103,9 +103,14 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
         }
     }
 
+    /// Every entry, in no particular order.
+    pub fn unordered(&self) -> impl Iterator<Item = (u64, &V)> {
+        self.slots.iter().flatten().map(|(key, value)| (*key, value))
+    }
+
     /// Every entry, in the order of the keys.
     pub fn sorted(&self) -> Vec<(u64, &V)> {
-        let mut entries: Vec<_> = self.slots.iter().flatten().map(|(key, value)| (*key, value)).collect();
+        let mut entries: Vec<_> = self.unordered().collect();
         entries.sort_unstable_by_key(|&(key, _)| key);
         entries
     }

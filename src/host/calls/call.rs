@@ -293,6 +293,11 @@ impl OpenCalls {
         self.open.sorted().into_iter().map(|(id, call)| (CallId(id), call))
     }
 
+    /// Every open call, in no particular order. An overloaded system has too many to sort them at each look.
+    pub(super) fn unordered(&self) -> impl Iterator<Item = (CallId, &OpenCall)> {
+        self.open.unordered().map(|(id, call)| (CallId(id), call))
+    }
+
     /// Closes every call of a caller.
     pub(crate) fn close_all_of(&mut self, caller: NodeId) -> Vec<OpenCall> {
         let ids: Vec<_> = self.all().filter(|(_, call)| call.caller == caller).map(|(id, _)| id).collect();

@@ -27,6 +27,7 @@ impl StuckCalls {
         overdue_before: Option<Time>,
     ) -> Vec<Self> {
         let calls = simulation.endless_calls();
+        let callers = callers_of(&calls);
 
         let mut counts = BTreeMap::<_, usize>::new();
         for call in &calls {
@@ -36,7 +37,7 @@ impl StuckCalls {
                 continue;
             };
             if call.is_lost || overdue_before.is_some_and(|time| call.made < time) {
-                let waits_for_other_call = !call.is_lost && has_calls(&calls, call.callee);
+                let waits_for_other_call = !call.is_lost && callers.contains(call.callee);
                 *counts.entry((!call.is_lost, waits_for_other_call, caller, callee)).or_default() += 1;
             }
         }
@@ -61,7 +62,8 @@ pub(crate) fn is_hopeless(scenario: &Scenario, simulation: &mut Simulation, work
     }
 
     let calls = simulation.endless_calls();
-    if !calls.iter().any(|call| call.is_lost) || !calls.iter().all(|it| it.is_lost || has_calls(&calls, it.callee)) {
+    let callers = callers_of(&calls);
+    if !calls.iter().any(|call| call.is_lost) || !calls.iter().all(|it| it.is_lost || callers.contains(it.callee)) {
         return false;
     }
 
@@ -72,21 +74,19 @@ pub(crate) fn is_hopeless(scenario: &Scenario, simulation: &mut Simulation, work
 
 /// Whether a handler still works on a call from before `since`. Nothing else shows the progress of a job with many short steps.
 pub(crate) fn has_long_call_in_progress(scenario: &Scenario, simulation: &mut Simulation, since: Time) -> bool {
-    let calls = simulation.endless_calls();
+    let mut calls = simulation.endless_calls();
+    calls.retain(|call| call.made <= since);
+    let callers = callers_of(&calls);
+    let callees: NodeSet = calls.iter().filter(|call| !call.is_lost).map(|call| call.callee).collect();
 
     // A store has timers even if it has forgotten a request, and a handler may have some while its own call is lost.
-    let mut callees = NodeSet::default();
-    for call in calls.iter().filter(|call| !call.is_lost && call.made <= since) {
-        let is_store = service_of(scenario, simulation, call.callee).is_none_or(|it| scenario.routes.is_store(it.0));
-        if !is_store && !calls.iter().any(|own| own.caller == call.callee && own.made <= since) {
-            callees.insert(call.callee);
-        }
-    }
+    let is_store = |node| service_of(scenario, simulation, node).is_none_or(|it| scenario.routes.is_store(it.0));
+    let callees: NodeSet = callees.iter().filter(|&node| !is_store(node) && !callers.contains(node)).collect();
     !callees.is_empty() && !simulation.longest_pending_wait(&callees).is_zero()
 }
 
-fn has_calls(calls: &[EndlessCall], node: NodeId) -> bool {
-    calls.iter().any(|call| call.caller == node)
+fn callers_of(calls: &[EndlessCall]) -> NodeSet {
+    calls.iter().map(|call| call.caller).collect()
 }
 
 fn service_of(scenario: &Scenario, simulation: &Simulation, node: NodeId) -> Option<ServiceIndex> {
