@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use super::{EventClass, EventKey, Ladder, Pending, Span, Time};
+use super::pending::Ladder;
+use super::{EventClass, EventKey, Span, Time};
 
 /// The agenda does not compact up to this many tombstones.
 const COMPACTION_FLOOR: usize = 64;
@@ -13,17 +14,6 @@ const COMPACTION_FLOOR: usize = 64;
 pub struct EventId {
     slot: u32,
     generation: u32,
-}
-
-/// An event whose time has come.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Fired<E> {
-    /// The present instant.
-    pub time: Time,
-    /// The class it was scheduled under.
-    pub class: EventClass,
-    /// What happens.
-    pub event: E,
 }
 
 /// Why an event could not be scheduled.
@@ -49,19 +39,19 @@ impl fmt::Display for Full {
 
 impl std::error::Error for Full {}
 
-/// Events of type `E` in a slab, their keys in `Q`, and the present instant.
+/// Events of type `E` in a slab, their keys in a priority queue, and the present instant.
 ///
 /// Cancelling drops the event at once and leaves its key as a tombstone, which is skipped when its time comes; until then its slot
 /// is not reused. When tombstones outnumber live events, they are all removed.
 #[derive(Clone, Debug)]
-pub struct Agenda<E, Q = Ladder> {
+pub struct Agenda<E> {
     now: Time,
     sequence: u64,
     entries: Vec<EventSlot<E>>,
     /// The head of the list of slots without a key, the last one freed first. It ends with the number of all slots.
     free: u32,
     tombstones: usize,
-    pending: Q,
+    pending: Ladder,
 }
 
 /// One slot. It has no event while it is free or a tombstone.
@@ -73,9 +63,9 @@ struct EventSlot<E> {
     event: Option<E>,
 }
 
-impl<E, Q: Pending> Default for Agenda<E, Q> {
+impl<E> Default for Agenda<E> {
     fn default() -> Self {
-        Self { now: Time::ZERO, sequence: 0, entries: Vec::new(), free: 0, tombstones: 0, pending: Q::default() }
+        Self { now: Time::ZERO, sequence: 0, entries: Vec::new(), free: 0, tombstones: 0, pending: Ladder::default() }
     }
 }
 
@@ -85,9 +75,7 @@ impl<E> Agenda<E> {
     pub fn sorted(&self) -> impl ExactSizeIterator<Item = Option<&E>> {
         self.pending.sorted().iter().map(|key| self.entries[key.slot() as usize].event.as_ref())
     }
-}
 
-impl<E, Q: Pending> Agenda<E, Q> {
     /// The present instant: the time of the event popped last.
     #[inline]
     pub fn now(&self) -> Time {
@@ -155,14 +143,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
         self.entries.push(EventSlot { generation: 0, next_free: self.free + 1, event: None });
     }
 
-    /// Takes the next event and moves the present instant to it.
-    #[inline]
-    pub fn pop(&mut self) -> Option<Fired<E>> {
-        let (class, place) = self.pop_in_place()?;
-        place.take().map(|event| Fired { time: self.now, class, event })
-    }
-
-    /// As [`Self::pop`], but the caller has to take the event out of its slot. That saves copies which stall the processor.
+    /// Moves the present instant to the next event. The caller has to take it out of its slot, which saves copies that stall the processor.
     #[inline(always)]
     pub fn pop_in_place(&mut self) -> Option<(EventClass, &mut Option<E>)> {
         while !self.is_empty() {

@@ -20,7 +20,7 @@ mod time;
 mod trace;
 mod zipf;
 
-pub use agenda::{Agenda, EventId, Fired, Full};
+pub use agenda::{Agenda, EventId, Full};
 pub use counter::{FateKey, LinkKey, SplitMix64, finalise};
 pub use digest::Digest;
 pub use draw::Draw;
@@ -28,7 +28,6 @@ pub use hash::{StableHasher, stable_hash, stable_hash_str};
 pub use interner::{Interner, TextList};
 pub use key::{EventClass, EventKey};
 pub use lean::{Arrange, Gather, permute};
-pub use pending::{Ladder, Pending, StdHeap};
 pub use random::{Purpose, Stream, StreamClash, StreamName, Streams};
 pub use sampler::{Sampler, SamplerError, normal_quantile};
 pub use table::Table;

@@ -1,4 +1,3 @@
-//! The order of events, and the determinism of whole runs.
+//! The determinism of whole runs.
 
 mod determinism;
-mod pending;

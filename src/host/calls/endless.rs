@@ -27,7 +27,8 @@ impl Simulation {
     /// Returns the open calls without a timeout, in no particular order.
     pub fn endless_calls(&self) -> Vec<EndlessCall> {
         let core = &self.core;
-        let endless: Vec<_> = core.calls.unordered().filter(|(_, call)| call.is_endless() && !call.is_reset).collect();
+        let endless: Vec<_> =
+            core.calls.unordered().filter(|(_, call)| call.is_endless() && !call.is_reset).collect();
         if endless.is_empty() {
             return Vec::new();
         }

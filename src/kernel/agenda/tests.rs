@@ -4,7 +4,17 @@ use std::rc::Rc;
 use proptest::prelude::*;
 
 use super::*;
-use crate::StdHeap;
+
+/// Takes the next event, with its time and its class.
+fn pop<E>(agenda: &mut Agenda<E>) -> Option<(Time, EventClass, E)> {
+    let (class, slot) = agenda.pop_in_place()?;
+    let event = slot.take()?;
+    Some((agenda.now(), class, event))
+}
+
+fn drain<E>(agenda: &mut Agenda<E>) -> Vec<E> {
+    std::iter::from_fn(|| pop(agenda)).map(|(.., event)| event).collect()
+}
 
 /// One call on an agenda. A `usize` picks one of the ids handed out so far.
 #[derive(Clone, Debug)]
@@ -56,7 +66,7 @@ impl Model {
 }
 
 /// Makes the calls on an agenda and on the model, compares them after each, and gives all the ids handed out.
-fn check_against_model<Q: Pending>(agenda: &mut Agenda<u32, Q>, calls: &[Call]) -> Vec<EventId> {
+fn check_against_model(agenda: &mut Agenda<u32>, calls: &[Call]) -> Vec<EventId> {
     let mut model = Model::default();
     let mut ids: Vec<EventId> = Vec::new();
     let mut issued = Vec::new();
@@ -87,13 +97,12 @@ fn check_against_model<Q: Pending>(agenda: &mut Agenda<u32, Q>, calls: &[Call]) 
             }
             Call::Cancel(_) => {}
             Call::Pop => {
-                let expected = model.events.pop_first().map(|((time, class, ..), (_, event))| Fired {
-                    time: Time::from_nanos(time),
-                    class: EventClass::new(class),
-                    event,
-                });
-                assert_eq!(agenda.pop(), expected);
-                model.now = expected.map_or(model.now, |fired| fired.time.as_nanos());
+                let expected = model
+                    .events
+                    .pop_first()
+                    .map(|((time, class, ..), (_, event))| (at(time), EventClass::new(class), event));
+                assert_eq!(pop(agenda), expected);
+                model.now = expected.map_or(model.now, |(time, ..)| time.as_nanos());
             }
             Call::PeekTime => {
                 let expected = model.events.first_key_value().map(|(&(time, ..), _)| Time::from_nanos(time));
@@ -119,9 +128,7 @@ proptest! {
 
     #[test]
     fn an_agenda_is_a_sorted_map_that_forgets_what_is_cancelled(calls in calls()) {
-        let ids = check_against_model(&mut Agenda::<u32>::default(), &calls);
-        let oracle = check_against_model(&mut Agenda::<u32, StdHeap>::default(), &calls);
-        prop_assert_eq!(ids, oracle, "the queue below must not decide which slot an event gets");
+        check_against_model(&mut Agenda::default(), &calls);
     }
 
     #[test]
@@ -138,7 +145,7 @@ proptest! {
     fn a_clone_goes_its_own_way(before in calls(), after in calls()) {
         let mut original = Agenda::<u32>::default();
         check_against_model(&mut original, &before);
-        let drain = |mut agenda: Agenda<u32>| std::iter::from_fn(move || agenda.pop()).collect::<Vec<_>>();
+        let drain = |mut agenda: Agenda<u32>| std::iter::from_fn(move || pop(&mut agenda)).collect::<Vec<_>>();
         let expected = drain(original.clone());
         let mut copy = original.clone();
         copy.reset();
@@ -157,10 +164,10 @@ fn at(nanoseconds: u64) -> Time {
 fn the_past_is_refused_and_changes_nothing() {
     let mut agenda = Agenda::<&str>::default();
     agenda.schedule(at(10), CLASS, "ten").expect("there is room");
-    agenda.pop();
+    pop(&mut agenda);
     assert_eq!(agenda.schedule(at(9), CLASS, "nine"), Err(Full::InThePast));
     assert_eq!(agenda.schedule_with_tie(at(9), CLASS, 0, "nine"), Err(Full::InThePast));
-    assert!(agenda.is_empty() && agenda.pop().is_none());
+    assert!(agenda.is_empty() && pop(&mut agenda).is_none());
     assert!(agenda.schedule(at(10), CLASS, "ten again").is_ok());
 }
 
@@ -170,7 +177,7 @@ fn the_sequence_ends_cleanly() {
     assert!(agenda.schedule(at(1), CLASS, 1).is_ok());
     assert_eq!(agenda.schedule(at(1), CLASS, 2), Err(Full::SequenceExhausted));
     assert!(agenda.schedule_with_tie(at(1), CLASS, u64::MAX, 3).is_ok(), "a tie needs no sequence number");
-    assert_eq!(std::iter::from_fn(|| agenda.pop()).map(|fired| fired.event).collect::<Vec<_>>(), [1, 3]);
+    assert_eq!(drain(&mut agenda), [1, 3]);
     agenda.reset();
     assert!(agenda.schedule(at(1), CLASS, 4).is_ok());
 }
@@ -181,7 +188,7 @@ fn the_slots_end_cleanly() {
     let mut agenda = Agenda::<u32> { free: EventKey::MAX_SLOT + 1, ..Agenda::default() };
     assert_eq!(agenda.schedule(at(1), CLASS, 1), Err(Full::SlotsExhausted));
     assert_eq!(agenda.schedule_with_tie(at(1), CLASS, 0, 1), Err(Full::SlotsExhausted));
-    assert!(agenda.is_empty() && agenda.pop().is_none());
+    assert!(agenda.is_empty() && pop(&mut agenda).is_none());
     agenda.reset();
     assert!(agenda.schedule(at(1), CLASS, 1).is_ok());
 }
@@ -191,10 +198,10 @@ fn a_slot_out_of_generations_is_not_used_again() {
     let mut agenda = Agenda::<u32>::default();
     agenda.schedule(at(1), CLASS, 1).expect("there is room");
     agenda.entries[0].generation = u32::MAX;
-    agenda.pop();
+    pop(&mut agenda);
     let id = agenda.schedule(at(2), CLASS, 2).expect("there is room");
     assert_eq!(id, EventId { slot: 1, generation: 0 });
-    assert_eq!(agenda.pop().map(|fired| fired.event), Some(2));
+    assert_eq!(drain(&mut agenda), [2]);
 }
 
 #[test]
@@ -207,7 +214,7 @@ fn cancelling_drops_the_event_at_once_but_keeps_its_slot_until_its_time() {
     assert_eq!(Rc::strong_count(&payload), 2);
     let other = agenda.schedule(at(5), CLASS, Rc::clone(&payload)).expect("there is room");
     assert_ne!(other.slot, id.slot);
-    agenda.pop();
+    pop(&mut agenda);
     let reused = agenda.schedule(at(7), CLASS, Rc::clone(&payload)).expect("there is room");
     assert_eq!((reused.slot, reused.generation), (other.slot, other.generation + 1));
     agenda.reset();
@@ -235,6 +242,6 @@ fn a_peek_past_tombstones_leaves_room_for_earlier_events() {
     for time in (1..1_000).rev() {
         agenda.schedule(at(time << 20), CLASS, time << 20).expect("there is room");
     }
-    let fired: Vec<_> = std::iter::from_fn(|| agenda.pop()).map(|fired| fired.event).collect();
+    let fired = drain(&mut agenda);
     assert!(fired.len() == 1_000 && fired.is_sorted());
 }

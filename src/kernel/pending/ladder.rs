@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::Pending;
 use super::wheel::{KEPT_CAPACITY, Wheel};
 use crate::{EventKey, Span, Time};
 
@@ -21,7 +20,7 @@ const NEAR: usize = 12;
 /// Invariant: what the run and the stragglers hold is not later than `reach`, what wheel and inbox hold is later, and
 /// the base of the wheel is not later than `reach`.
 #[derive(Clone, Debug, Default)]
-pub struct Ladder {
+pub(crate) struct Ladder {
     len: usize,
     /// Ascending from `head` on; what is before it has been popped.
     run: Vec<EventKey>,
@@ -36,9 +35,10 @@ pub struct Ladder {
     inbox: Vec<EventKey>,
 }
 
-impl Pending for Ladder {
+impl Ladder {
+    /// Adds a key. A time before that of the last key popped may cost speed; a lower class does not.
     #[inline(always)]
-    fn push(&mut self, key: EventKey) {
+    pub(crate) fn push(&mut self, key: EventKey) {
         self.len += 1;
         if key.time() > self.reach {
             self.inbox.push(key);
@@ -47,8 +47,9 @@ impl Pending for Ladder {
         }
     }
 
+    /// Takes the least key.
     #[inline]
-    fn pop(&mut self) -> Option<EventKey> {
+    pub(crate) fn pop(&mut self) -> Option<EventKey> {
         let key = match self.run.get(self.head) {
             Some(&key) if self.stragglers.is_empty() => {
                 self.head += 1;
@@ -60,8 +61,9 @@ impl Pending for Ladder {
         Some(key)
     }
 
+    /// Returns the least key without removing it. A smaller one may still be pushed.
     #[inline]
-    fn peek(&mut self) -> Option<EventKey> {
+    pub(crate) fn peek(&mut self) -> Option<EventKey> {
         let straggler = self.stragglers.peek().map(|&Reverse(key)| key);
         let front = self.run.get(self.head).copied().into_iter().chain(straggler).min();
         front.or_else(|| {
@@ -71,11 +73,12 @@ impl Pending for Ladder {
     }
 
     #[inline]
-    fn len(&self) -> usize {
+    pub(crate) const fn len(&self) -> usize {
         self.len
     }
 
-    fn clear(&mut self) {
+    /// Forgets every key and every time, but keeps its memory.
+    pub(crate) fn clear(&mut self) {
         self.len = 0;
         self.run.clear();
         self.head = 0;
@@ -85,7 +88,8 @@ impl Pending for Ladder {
         self.wheel.clear();
     }
 
-    fn retain(&mut self, mut keep: impl FnMut(EventKey) -> bool) {
+    /// Forgets the keys for which `keep` is false. Each key is visited once, in no particular order.
+    pub(crate) fn retain(&mut self, mut keep: impl FnMut(EventKey) -> bool) {
         self.run.drain(..self.head);
         self.head = 0;
         let mut kept = 0;
@@ -100,9 +104,7 @@ impl Pending for Ladder {
         self.wheel.retain(&mut count);
         self.len = kept;
     }
-}
 
-impl Ladder {
     /// The keys of the run.
     #[inline]
     pub(crate) fn sorted(&self) -> &[EventKey] {

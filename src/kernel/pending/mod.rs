@@ -44,44 +44,12 @@
 //! The calendar queue is the fastest on smooth small sets, but needs its bucket width adapted, and collapses when
 //! times are quantised (2,084 ns at 10^6). Whatever links keys in lists misses the cache at 10^6.
 //!
-//! The price of the ladder is 400 lines of code, tested against [`StdHeap`], which would be enough for small scenarios.
+//! The price of the ladder is 400 lines of code, tested against the standard library's heap, which would be enough for small scenarios.
 
-mod heap;
 mod ladder;
 mod sort;
 #[cfg(test)]
 mod tests;
 mod wheel;
 
-pub use heap::StdHeap;
-pub use ladder::Ladder;
-
-use super::EventKey;
-
-/// A priority queue that returns the least key first. All implementations give the same results.
-pub trait Pending: Clone + Default {
-    /// Adds a key. Its time should not be earlier than that of the last key popped, which may cost speed;
-    /// its class may be lower.
-    fn push(&mut self, key: EventKey);
-
-    /// Takes the least key.
-    fn pop(&mut self) -> Option<EventKey>;
-
-    /// Returns the least key without removing it. A smaller one may still be pushed.
-    fn peek(&mut self) -> Option<EventKey>;
-
-    /// How many keys are pending.
-    fn len(&self) -> usize;
-
-    /// Whether no key is pending.
-    #[inline]
-    fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
-    /// Forgets every key and every time, as if new, but keeps its memory; takes time in proportion to what is pending.
-    fn clear(&mut self);
-
-    /// Forgets the keys for which `keep` is false. Each key is visited once, in an order that is not part of the contract.
-    fn retain(&mut self, keep: impl FnMut(EventKey) -> bool);
-}
+pub(crate) use ladder::Ladder;

@@ -1,5 +1,8 @@
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
 use super::*;
-use crate::{Draw, EventClass, SplitMix64, Time};
+use crate::{Draw, EventClass, EventKey, SplitMix64, Time};
 
 struct Draws(SplitMix64);
 
@@ -37,7 +40,7 @@ const DELAYS: [(&str, Delay); 6] = [
 #[derive(Clone, Default)]
 struct Pair {
     ladder: Ladder,
-    heap: StdHeap,
+    heap: BinaryHeap<Reverse<EventKey>>,
     now: u64,
     pushed: u64,
 }
@@ -49,7 +52,7 @@ impl Pair {
             EventKey::new(Time::from_nanos(time), EventClass::new(class), rank % (1 << 36), slot).expect("in range");
         self.pushed += 1;
         self.ladder.push(key);
-        self.heap.push(key);
+        self.heap.push(Reverse(key));
     }
 
     /// In the order of arrival, or shuffled.
@@ -60,13 +63,13 @@ impl Pair {
 
     fn pop(&mut self) -> Option<EventKey> {
         let key = self.ladder.pop();
-        assert_eq!(key, self.heap.pop());
+        assert_eq!(key.map(Reverse), self.heap.pop());
         self.now = key.map_or(self.now, |key| key.time().as_nanos());
         key
     }
 
     fn peek(&mut self) {
-        assert_eq!(self.ladder.peek(), self.heap.peek());
+        assert_eq!(self.ladder.peek().map(Reverse), self.heap.peek().copied());
     }
 
     fn clear(&mut self) {
@@ -77,7 +80,7 @@ impl Pair {
 
     fn retain(&mut self, keep: impl Fn(EventKey) -> bool) {
         self.ladder.retain(&keep);
-        self.heap.retain(&keep);
+        self.heap.retain(|&Reverse(key)| keep(key));
     }
 
     fn drain(mut self) {
@@ -131,6 +134,15 @@ fn the_ladder_agrees_with_the_heap_in_order_of_arrival() {
 fn the_ladder_agrees_with_the_heap_under_shuffled_ties() {
     for (name, delay) in DELAYS {
         check_mixed(name, delay, 80_000, true);
+    }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
+fn the_ladder_agrees_with_the_heap_in_ten_million_operations() {
+    for (name, delay) in DELAYS {
+        check_mixed(name, delay, 850_000, false);
+        check_mixed(name, delay, 850_000, true);
     }
 }
 
