@@ -56,9 +56,6 @@ impl Disk {
         let changes = self.take_unsynced();
         let survives = keeps.draw(&changes, draws);
         self.durable.apply_surviving(&changes, &survives);
-        if let Some(pristine) = &mut self.pristine {
-            pristine.apply_surviving(&changes, &survives);
-        }
         let seen = std::mem::replace(&mut self.cached, self.durable.clone());
         let loss = CrashLoss::between(&seen, &self.durable, &changes, &survives);
         let files_replaced = match keeps {

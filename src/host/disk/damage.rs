@@ -1,7 +1,4 @@
 //! Disk damage other than power loss: bit rot, misdirection, failed syncs, replacement.
-//!
-//! Silent damage is not applied to the pristine copy, so that [`Disk::lies`] can detect it. It is also recorded for
-//! [`Disk::damaged`].
 
 use std::collections::BTreeSet;
 
@@ -19,7 +16,6 @@ impl Disk {
         if bits == 0 {
             return false;
         }
-        self.pristine.get_or_insert_with(|| self.durable.clone());
         self.damages(file);
         let position = sector * SECTOR_BYTES as usize + (draw % bits / 8) as usize;
         let mask = 1 << (draw % 8);
@@ -62,7 +58,6 @@ impl Disk {
             self.sync(file);
             return 0;
         }
-        self.pristine.get_or_insert_with(|| self.durable.clone());
         let before = self.durable.clone();
         self.sync(file);
         for &(sector, draw) in &astray {
@@ -114,20 +109,10 @@ impl Disk {
         let lost = |name: &&String| by.named(name) != self.durable.named(name);
         let lost: Vec<_> = self.durable.names.keys().filter(lost).cloned().collect();
         let files = lost.len() as u64;
-        self.pristine.get_or_insert_with(|| self.durable.clone());
         self.damaged.extend(lost);
         self.cached = by.clone();
         self.durable = by;
         files
-    }
-
-    /// Returns the files that differ from those of an ideal disk after the same operations. If there are none, any missing data
-    /// was never synced, or was lost before the process rewrote it.
-    pub fn lies(&self) -> Vec<&str> {
-        let Some(pristine) = &self.pristine else { return Vec::new() };
-        let names: BTreeSet<&String> = self.durable.names.keys().chain(pristine.names.keys()).gather();
-        let lied = |name: &&String| self.durable.named(name) != pristine.named(name);
-        names.into_iter().filter(lied).map(String::as_str).collect()
     }
 
     /// Returns the files that the disk has ever corrupted, even if the process has since repaired them, for example by

@@ -9,9 +9,8 @@
 //! 2. A rename is atomic: after a crash either the old names stand or the new ones.
 //! 3. A sector of [`SECTOR_BYTES`] is written whole or not at all; a longer write may be torn.
 //!
-//! The disk also tracks the content of an ideal disk, so that a check can distinguish a node that never synced from a disk that
-//! lost synced data ([`Disk::lies`]). That copy is made at the first silent damage, so an undamaged disk pays nothing for it. A
-//! failed operation does not count as damage.
+//! The disk also records which files it has [damaged](Disk::damaged), so that a check can distinguish a node that never synced from a
+//! disk that lost synced data. A failed operation does not count as damage.
 //!
 //! `Disk` models no latency, queue or injected error. The host calls [`Disk::apply`] when an operation is done.
 
@@ -138,8 +137,6 @@ pub struct Disk {
     cached: Image,
     /// What the disk holds.
     durable: Image,
-    /// The content that an undamaged disk would have; `None` until the first damage.
-    pristine: Option<Image>,
     /// The files that were ever silently damaged, lost or reverted.
     damaged: BTreeSet<String>,
     /// The backups, by their times.
@@ -159,7 +156,6 @@ impl Disk {
             capacity,
             cached: Image::default(),
             durable: Image::default(),
-            pristine: None,
             damaged: BTreeSet::new(),
             backups: BTreeMap::new(),
             unsynced_names: Vec::new(),
@@ -303,10 +299,6 @@ impl Disk {
         for (_, change) in of_names.iter().chain(of_content.iter()) {
             self.durable.apply(change);
             self.durable.share(&self.cached, change);
-            if let Some(pristine) = &mut self.pristine {
-                pristine.apply(change);
-                pristine.share(&self.cached, change);
-            }
         }
         of_content.clear();
         if of_names.iter().any(|(_, change)| matches!(change, DiskChange::Remove { .. } | DiskChange::Rename { .. }))

@@ -367,9 +367,9 @@ proptest! {
         let mut honest = Disk::new(CAPACITY);
         operations.iter().for_each(|operation| drop(honest.apply(operation)));
         let mut rotten = honest.clone();
-        prop_assert!(honest.lies().is_empty());
+        prop_assert_eq!(honest.damaged().count(), 0);
         let rotted = rotten.rot("a", flip.0 % 4, flip.1);
-        prop_assert_eq!(rotten.lies().len(), usize::from(rotted));
+        prop_assert_eq!(rotten.damaged().count(), usize::from(rotted));
         for operation in &later {
             let (told, truth) = (rotten.apply(operation), honest.apply(operation));
             prop_assert_eq!(told.as_ref().err(), truth.as_ref().err());
@@ -378,8 +378,9 @@ proptest! {
             let (honest, rotten) = (crashed(&honest, keeps, seed).0, crashed(&rotten, keeps, seed).0);
             let (truth, told) = (files(&honest), files(&rotten));
             prop_assert!(truth.keys().eq(told.keys()));
-            let differ: Vec<_> = truth.keys().filter(|name| truth[*name] != told[*name]).collect();
-            prop_assert_eq!(rotten.lies(), differ, "the pristine copy is the honest disk");
+            prop_assert!(truth.keys().all(|name| truth[name].len() == told[name].len()));
+            let bytes = truth.values().flatten().zip(told.values().flatten());
+            prop_assert!(bytes.map(|(one, other)| (one ^ other).count_ones()).sum::<u32>() <= u32::from(rotted));
         }
     }
 }

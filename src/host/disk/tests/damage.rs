@@ -2,6 +2,10 @@
 
 use super::*;
 
+fn durable(disk: &Disk) -> Files {
+    files(&crashed(disk, CrashKeeps::Nothing, 0).0)
+}
+
 #[test]
 fn rot_flips_one_bit_until_the_sector_is_written_again() {
     let mut disk = disk_after(&[append("a", &[0; 600]), sync("a"), append("b", b"1")]);
@@ -10,11 +14,11 @@ fn rot_flips_one_bit_until_the_sector_is_written_again() {
     let mut rotten = [0; 600];
     rotten[512] = 0b1000;
     assert_eq!(files(&disk)["a"], rotten);
-    assert_eq!(disk.lies(), ["a"]);
+    assert!(disk.damaged().eq(["a"]));
     disk.apply(&write_at("a", 512, &[0])).expect("there is room");
-    assert_eq!(disk.lies(), ["a"], "the disk does not know yet");
+    assert_eq!(durable(&disk)["a"], rotten, "the write is not synced yet");
     disk.apply(&sync("a")).expect("there is such a file");
-    assert!(disk.lies().is_empty());
+    assert_eq!(durable(&disk)["a"], [0; 600]);
 }
 
 #[test]
@@ -23,11 +27,11 @@ fn misdirected_sectors_lie_until_both_are_written_again() {
     assert_eq!(disk.sync_astray("a", &mut || Some(0)), 1);
     let (one, two) = ([1; SECTOR], [2; SECTOR]);
     assert_eq!(files(&disk)["a"], [one, two].concat(), "the old content stays, and the other sector is gone");
-    assert_eq!(disk.lies(), ["a"]);
+    assert!(disk.damaged().eq(["a"]));
     disk.apply(&write_at("a", 0, &[2; SECTOR])).expect("there is room");
     disk.apply(&write_at("a", SECTOR_BYTES, &one)).expect("there is room");
     disk.apply(&sync("a")).expect("there is such a file");
-    assert!(disk.lies().is_empty());
+    assert_eq!(durable(&disk)["a"], [two, one].concat());
 }
 
 /// Applies a kind of damage that `draw` selects.
@@ -78,7 +82,7 @@ proptest! {
                 Some(operation) => drop(disk.apply(&operation)),
                 None => drop(disk.drop_unsynced("a")),
             }
-            prop_assert!(disk.lies().is_empty());
+            prop_assert_eq!(disk.damaged().count(), 0);
         }
     }
 }
