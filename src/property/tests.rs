@@ -223,13 +223,15 @@ mod counting {
     #[derive(Clone)]
     struct Counter;
 
+    static ASKED: AtomicI64 = AtomicI64::new(0);
+    const LAST_COUNT: i64 = 1 << 40;
+
     impl Node for Counter {
         type Message = std::convert::Infallible;
         type Timer = ();
 
         fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
-            static ASKED: AtomicI64 = AtomicI64::new(0);
-            cx.reply(id, Reply::Ok(Value::Int(ASKED.fetch_add(1, Ordering::Relaxed))));
+            cx.reply(id, Reply::Ok(Value::Int(ASKED.fetch_add(1, Ordering::Relaxed).min(LAST_COUNT))));
         }
     }
 
@@ -269,6 +271,14 @@ mod counting {
             assert!(story.contains(part), "no {part:?} in:\n{story}");
         }
         assert!(told("0").contains("Two runs of seed 3"), "a refuted run is repeated before it is shrunk");
+
+        let property = property.regressions(&folder);
+        let of_file = || super::story(|| property.check_file(&file, 3..4)).expect("it cannot hold");
+        assert!(of_file().contains("Two runs of seed 3"));
+
+        // From its second request on, the node now always gives the same answer.
+        ASKED.store(LAST_COUNT - 1, Ordering::Relaxed);
+        assert!(of_file().contains("The first run of seed 3 of \"Unsynced\" differs from its repeats."));
     }
 }
 

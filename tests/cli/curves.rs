@@ -297,9 +297,9 @@ fn the_quantiles_of_staleness_and_of_notices_are_those_of_all_runs_together() {
     );
     folder.run("sweep s.json --seeds 0..8 --out o", 0);
 
-    let figures = table(&folder, "o/figures.csv");
+    let figures = folder.table("o/figures.csv");
     for figure in ["api.stale_by_p99_ns", "inbox.notified_p99"] {
-        let of_runs = column(&folder, "o/results.csv", figure);
+        let of_runs = folder.column("o/results.csv", figure);
         let largest = of_runs.iter().map(|cell| cell.parse::<u64>().unwrap()).max().unwrap() as f64;
         let estimate: f64 = figures.iter().find(|row| row["figure"] == figure).unwrap()["mean"].parse().unwrap();
         assert!((estimate / largest - 1.0).abs() < 0.002, "{figure}: {estimate} against {largest}");
