@@ -9,7 +9,9 @@ use partita_explore::{
     Detail, Estimate, Failure, FailureGroup, Hunt, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
 };
 use partita_report::{HuntReport, Side, digest, integer, page_document, shrunk_steps};
-use partita_scenario::{Check, Control, ControlKind, Document, Needs, Problems, Registry, Run, Scenario, Setting};
+use partita_scenario::{
+    Check, Control, ControlKind, Document, Folding, Needs, Problems, Registry, Run, Scenario, Setting,
+};
 
 use super::IS_SIMULATING;
 use super::request::EditorText;
@@ -100,6 +102,7 @@ pub(super) fn sweep(
     tell: &mut dyn FnMut(Value),
 ) -> Result<Value, Problems> {
     let (document, scenario) = of.scenario(registry)?;
+    let scenario = scenario.folded(Folding::FIGURES);
     let first = first.unwrap_or(scenario.seed);
     let mut rows = Vec::new();
     for (index, seed) in (0..).zip(first..first.saturating_add(count)) {
