@@ -35,6 +35,7 @@ COMMANDS = {
     "15 s of six services, with a page": ["run", *SHORT_SERVICES, "--report", "page.html"],
     "a review": ["weaknesses", DESIGN, "--jobs", "1"],
     "a repair": ["weaknesses", DESIGN, "--repair", "repaired.json", "--jobs", "1"],
+    "the remedies of a lost cache": ["why", "outages/lost-cache", "--jobs", "1"],
     "a hunt of Raft": ["hunt", RAFT, "--seeds", "0..200", "--jobs", "1"],
     "siblings": ["run", SIBLINGS],
     "a sweep of 20,000 tiny seeds": ["sweep", TINY, "--seeds", "0..20000", "--jobs", "1"],
