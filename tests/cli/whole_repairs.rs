@@ -284,9 +284,10 @@ fn refusing_writes_is_no_remedy_for_late_convergence() {
     let folder = folder_with("handoff", &["slow-handoff"]);
     folder.run("hunt slow-handoff.json --out bug.json", 1);
 
+    // A strict quorum refuses most of these writes, but one that has reached a single replica still arrives late at the others.
+    folder.run("hunt slow-handoff.json --set /services/db/quorum/sloppy=false --no-shrink", 1);
     let rows = rows(&folder, "bug.json");
-    let strict = rows.iter().find(|row| row["change"].to_string().contains("sloppy true -> false"));
-    assert_eq!(strict.expect("a row")["harms"], json!(["sacrifices_client"]));
+    assert!(rows.iter().all(|row| !row["change"].to_string().contains("sloppy true -> false")), "{rows:?}");
 }
 
 #[test]

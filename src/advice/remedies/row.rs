@@ -304,3 +304,27 @@ impl HuntResult {
         self.seeds.end - self.seeds.start
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use partita_check::{Figure, Subject};
+
+    use super::*;
+
+    #[test]
+    fn refused_requests_are_a_harm_if_they_only_gain_time() {
+        let harms = |is_for_liveness, is_supported, percent: u64| {
+            let before =
+                Figure { name: "availability", subject: Subject::Run, quantity: Quantity::Share(1_000_000_000) };
+            let cost = Cost { before, after: Quantity::Share(percent * 10_000_000), concern: Concern::Clients };
+            let price = Price { costs: vec![cost], ..Price::default() };
+            let replays = ReplayEvidence { scenarios: Vec::new(), is_supported, is_for_liveness, price };
+            Row { replays: Some(replays), ..Row::default() }.harms()
+        };
+
+        assert_eq!(harms(true, false, 95), [Harm::SacrificesClient]);
+        assert_eq!(harms(true, false, 96), [], "the loss is small");
+        assert_eq!(harms(true, true, 50), [], "it gains a guarantee");
+        assert_eq!(harms(false, false, 50), [], "it is the price of safety");
+    }
+}
