@@ -13,11 +13,11 @@ use super::faults::{Whereabouts, active_at, fault_names, last_end};
 use super::overload::{BUSY, Saturation};
 use super::slowdown::Slowdown;
 use crate::explain::facts::chain::Chain;
-use crate::explain::facts::load::{LoadCause, Rate, ScalingDecision, SenderName, Sent, Workload};
+use crate::explain::facts::load::{LoadCause, Rate, ScalingDecision, ScalingSignal, SenderName, Sent, Workload};
 use crate::explain::facts::time::{BusyCores, Condition};
 use crate::explain::facts::weaknesses::{LastingHarm, Weakness};
 use crate::format::faults::{Harm, harm};
-use crate::model::service::ScaleSpec;
+use crate::model::service::{ScaleSpec, Target};
 
 /// The maximum number of senders in a workload.
 const SENDERS: usize = 3;
@@ -148,7 +148,11 @@ impl Diagnosis<'_, '_> {
         } else if decided.iter().rfind(|&&(at, _)| at <= from)?.1 == spec.regular_replicas() {
             ScalingDecision::AtMaximum(spec.regular_replicas())
         } else {
-            ScalingDecision::Unchanged(target)
+            ScalingDecision::Unchanged(match target {
+                Target::Busy(_) => ScalingSignal::Busy,
+                Target::Requests(_) => ScalingSignal::Requests,
+                Target::Messages(_) => ScalingSignal::Messages,
+            })
         };
         Some(LoadCause::Scaling(self.explainer.owner(node), decision))
     }

@@ -3,7 +3,6 @@
 use partita_kernel::{Span, Time};
 
 use super::names::{Faults, Owner};
-use crate::model::service::Target;
 
 #[derive(Clone, Debug)]
 pub(crate) enum LoadCause {
@@ -105,7 +104,14 @@ pub(crate) enum Sent {
 pub(crate) enum ScalingDecision {
     Raised { at: Time, ready_after: Span },
     AtMaximum(u32),
-    Unchanged(Target),
+    Unchanged(ScalingSignal),
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum ScalingSignal {
+    Busy,
+    Requests,
+    Messages,
 }
 
 /// The way in which an attempt follows the one before it.

@@ -3,9 +3,10 @@
 use partita_check::finding::{Text, text};
 
 use super::names::{LISTED, counted_rate, fault_clause, percent, rounded};
-use crate::explain::facts::load::{LoadCause, MissReason, RepeatKind, ScalingDecision, SenderName, Sent, Workload};
+use crate::explain::facts::load::{
+    LoadCause, MissReason, RepeatKind, ScalingDecision, ScalingSignal, SenderName, Sent, Workload,
+};
 use crate::explain::facts::names::{Faults, Owner};
-use crate::model::service::Target;
 
 pub(super) fn sentences(cause: &LoadCause) -> Text {
     match cause {
@@ -114,9 +115,9 @@ fn scaling(decision: ScalingDecision) -> Text {
         }
         ScalingDecision::Unchanged(signal) => {
             let signal = match signal {
-                Target::Busy(_) => "how busy the cores are",
-                Target::Requests(_) => "the requests in progress",
-                Target::Messages(_) => "the messages that wait",
+                ScalingSignal::Busy => "how busy the cores are",
+                ScalingSignal::Requests => "the requests in progress",
+                ScalingSignal::Messages => "the messages that wait",
             };
             text!("The autoscaler, whose `target` is {}, asked for no further replica in that time.", signal)
         }
