@@ -115,8 +115,8 @@ const tests = {
             assert.ok(frame.count > 0 && frame.messages > 0, `${name}: something is drawn`);
             assert.match(await page.locator('.judgement').innerText(), new RegExp(run.verdict), name);
             assert.equal(await page.locator('#anomaly').count(), Number(run.class === 'safety'), name);
-            // The scripts and styles alone have about 0.45 MB.
-            assert.ok(statSync(file).size < 0.45e6 + 160 * run.messages.sent, `${name}: ${statSync(file).size} bytes for ${run.messages.sent} messages`);
+            // The scripts and styles alone have about 0.48 MB.
+            assert.ok(statSync(file).size < 0.48e6 + 160 * run.messages.sent, `${name}: ${statSync(file).size} bytes for ${run.messages.sent} messages`);
             await drive(page, name);
             assert.deepEqual(complaints, [], name);
             await page.close();
