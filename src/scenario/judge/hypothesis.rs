@@ -44,10 +44,19 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
     let scenario = run.scenario;
     let mut judged = Vec::new();
     let mut expectations = Vec::new();
-    for clause in scenario.hypothesis.clauses() {
+    let clauses = scenario.hypothesis.clauses();
+    let stated = clauses.len() - scenario.context.audit_checks;
+    let mut is_linearizable = false;
+    for (place, clause) in clauses.iter().enumerate() {
         let earlier = judged.len();
         let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
         match &clause.what.judged_by {
+            // An audit looks only for refutations. A linearizable history has no weaker anomaly, and that search takes quadratic time.
+            JudgedBy::EachService(it @ Expectation::Consistent(_)) if is_linearizable => {
+                debug_assert!(
+                    judge_services(services, (phase, it), subject).iter().all(|it| !it.finding.is_refuted())
+                );
+            }
             JudgedBy::EachService(it) => {
                 judged.extend(judge_services(services, (phase, it), subject));
                 judged.extend(judge_followers(run, services, clause, it));
@@ -85,11 +94,16 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
             }
         }
         expectations.push((phase, judged.len() - earlier));
+
+        if place >= stated && matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::Linearizable)) {
+            let holds = |it: &Judged| it.finding.verdict == Verdict::Holds && it.finding.not_judged.is_empty();
+            is_linearizable = judged[earlier..].iter().all(holds);
+        }
     }
 
     account_for_own_failures(run, &mut judged);
 
-    expectations.truncate(expectations.len() - scenario.context.audit_checks);
+    expectations.truncate(stated);
     let of_hypothesis = expectations.iter().map(|(_, count)| count).sum();
     let audit = judged.split_off(of_hypothesis).into_iter().map(|it| it.finding).collect();
 
