@@ -121,6 +121,8 @@ fn the_bank_rides_out_a_late_ledger_and_its_timeouts_fit_into_each_other() {
     let payments = r#"/hypothesis={"always":[{"endpoint":"pay","availability":{"at_least":"99%"}}]}"#;
     folder.run(&format!("run out.json --seed 11 --set {late} --set {payments}"), 0);
 
+    // With the default time of an ejection, 1.0% of the requests would fail, and this seed would refute the limit of 1%.
+    assert!(report["repairs"].to_string().contains("passes so narrowly"));
     let decided = "--accept isolation:ledger.slow_endpoint --accept redundancy:ledger.single";
     folder.run(&format!("weaknesses out.json --seed 7 {decided}"), 0);
 }

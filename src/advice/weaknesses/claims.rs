@@ -9,7 +9,7 @@ use super::control::Control;
 use super::experiment::{Experiment, Mode, PARTIAL_SHARE, Place, Stage, Strength, Target};
 use super::goal::{Basis, Goal, GoalKind, Level, Purpose, Scope, ShareGoal};
 use super::objectives::{DEFAULT_LIMIT, backlog_goals, flows_of_check};
-use super::result::{Mechanism, Question};
+use super::result::{Mechanism, Question, WeaknessId};
 use super::table::{LAG, is_single_point, nodes_of_shard};
 
 /// A partial fault may fail this many times the requests that it hits.
@@ -25,6 +25,12 @@ pub(super) struct Claim {
     pub(super) goals: Vec<Goal>,
     /// Whether it is a tighter form of another claim, and so matters only if the design has met that one.
     pub(super) is_second_look: bool,
+}
+
+impl Claim {
+    pub(super) fn id(&self, experiment: &Experiment) -> WeaknessId {
+        WeaknessId { question: self.question, part: experiment.part.clone(), mechanism: self.mechanism }
+    }
 }
 
 pub(super) fn claims(control: &Control, experiment: &Experiment) -> Vec<Claim> {

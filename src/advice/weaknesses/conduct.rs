@@ -68,6 +68,7 @@ impl Conductor<'_> {
             is_optional: experiment.mode == Mode::Hunt || experiment.mode.only_gives_note(),
             hunted: None,
             damage: BTreeMap::new(),
+            narrow_passes: Vec::new(),
             questions: BTreeSet::new(),
             harmed: Vec::new(),
             curve: Curve::default(),
@@ -182,7 +183,12 @@ fn ask_questions(
             continue;
         }
 
-        match held.candidate(&first, claim)? {
+        let found = held.candidate(&first, claim)?;
+        if found.as_ref().is_none_or(|candidate| candidate.finding.level == Level::Note) {
+            report.narrow_passes.extend(held.narrow_pass(claim));
+        }
+
+        match found {
             Some(candidate) => candidates.push(candidate),
             None if claim.question == Question::Redundancy && report.harmed.is_empty() => {
                 let unrescued = if rescues_judged_requests { held.longest() } else { None };

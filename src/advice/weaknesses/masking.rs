@@ -5,6 +5,7 @@
 use partita_check::Phase;
 use partita_kernel::Span;
 use partita_scenario::settings::design::{Concern, Pacing};
+use serde_json::Value;
 
 use super::candidate::{Candidate, missed};
 use super::claims::Claim;
@@ -18,6 +19,7 @@ use super::setup::Setup;
 use super::strict;
 use super::suspicion::{
     CLEAR_MARGIN, cycle_of_ejections, is_clear_miss, is_deteriorating, is_suspect, may_come_in_waves,
+    with_half_the_harm,
 };
 use super::timeline::{seconds, whole_seconds};
 use super::timers::{BRIEF_WAIT, Horizon, Timers};
@@ -91,6 +93,16 @@ impl<'a> HeldRuns<'a> {
             return Ok(found);
         }
         Ok(self.miss_of_strict_objectives(first, claim)?.or(found))
+    }
+
+    /// Returns a scenario that demands a margin, if the design has met a claim so narrowly that another seed may refute it.
+    pub(super) fn narrow_pass(&self, claim: &Claim) -> Option<(WeaknessId, Value)> {
+        let run = self.longest()?;
+        let mut decisive = claim.goals.iter().filter(|goal| goal.level == Level::Weakness);
+        let goal = decisive.find_map(|goal| with_half_the_harm(self.control, run, goal))?;
+
+        let setup = run.setup.without_goals().judging(Phase::During, [&goal]);
+        Some((claim.id(self.experiment), self.control.runner.file(&setup)))
     }
 
     /// Finds harm that is too rare for a short window, as when one of 200 replicas hangs, and the file demands 99.9%.
@@ -279,8 +291,7 @@ fn describe(
     let others =
         claim.goals.iter().filter(|it| it.is_stated() && it.share().is_some_and(|it| Some(&it.scope) == scope));
 
-    let id = WeaknessId { question: claim.question, part: experiment.part.clone(), mechanism: claim.mechanism };
-    let mut candidate = Candidate::new(control, id, run, Phase::During, goal)?;
+    let mut candidate = Candidate::new(control, claim.id(experiment), run, Phase::During, goal)?;
     candidate.setup = setup.judging(Phase::During, [goal].into_iter().chain(others));
     candidate.finding.fault_stays = true;
     Some(candidate)

@@ -206,6 +206,8 @@ pub struct ExperimentReport {
     pub hunted: Option<(u64, u64)>,
     /// The violations of each refuted check of data.
     pub(crate) damage: BTreeMap<String, u64>,
+    /// The findings that the design has only narrowly avoided, each with a scenario that demands a margin.
+    pub(crate) narrow_passes: Vec<(WeaknessId, Value)>,
     /// The questions that it has tested.
     pub questions: BTreeSet<Question>,
     /// The flows that suffered while the fault lasted, after the design had reacted.

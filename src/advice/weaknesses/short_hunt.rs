@@ -8,9 +8,8 @@ use partita_scenario::settings::design::Concern;
 use partita_scenario::{Needs, Run, RunOptions, Scenario};
 use serde_json::{Value, json};
 
-use partita_explore::Failure;
-use partita_explore::Shrinking;
 use partita_explore::origin::{FoundBy, Origin};
+use partita_explore::{Failure, Shrinking};
 
 use super::candidate::Candidate;
 use super::control::Control;

@@ -7,7 +7,7 @@ use partita_kernel::Span;
 use partita_scenario::settings::design::Pacing;
 
 use super::control::{Control, LONGEST_WINDOW};
-use super::goal::{Goal, ShareGoal};
+use super::goal::{Basis, Goal, GoalKind, ShareGoal};
 use super::runner::Observation;
 use super::timeline::seconds;
 use super::timers::{Horizon, Timers};
@@ -27,8 +27,22 @@ pub(super) fn is_suspect(control: &Control, run: &Observation, phase: Phase, goa
     let limit = share.latency.or(late.filter(|_| phase == Phase::During && !run.setup.stays));
     let bad_share = run.timeline.tally(&share.scope.flows, limit, &window).bad_share();
 
-    bad_share > (NEAR_LIMIT * share.allowed).max(share.allowed - CLEAR_MARGIN)
-        || has_stalled(control, run, share, &window)
+    is_near(bad_share, share) || has_stalled(control, run, share, &window)
+}
+
+/// Returns a goal that allows half the harm of a run, if the run has met the given goal only narrowly.
+pub(super) fn with_half_the_harm(control: &Control, run: &Observation, goal: &Goal) -> Option<Goal> {
+    // The other limits have their margin already.
+    let share = goal.share().filter(|share| matches!(share.basis, Basis::Stated | Basis::Default))?;
+    let usual = control.run.timeline.tally_for(share, &control.window).bad_share();
+    let harm = run.timeline.tally_for(share, &run.setup.window(Phase::During)).bad_share() - usual;
+
+    let kind = GoalKind::Share(ShareGoal { allowed: usual + harm / 2.0, ..share.clone() });
+    is_near(harm, share).then_some(Goal { kind, level: goal.level })
+}
+
+fn is_near(bad_share: f64, goal: &ShareGoal) -> bool {
+    bad_share > (NEAR_LIMIT * goal.allowed).max(goal.allowed - CLEAR_MARGIN)
 }
 
 pub(super) fn is_clear_miss(run: &Observation, goal: &Goal) -> bool {

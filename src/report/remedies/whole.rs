@@ -115,6 +115,7 @@ pub(crate) fn edits_of(decision: &Decision) -> &[Edit] {
 pub(crate) fn precaution_words(repair: &AppliedRepair) -> Option<&'static str> {
     Some(match (repair.precaution?, &repair.measure.technique) {
         (Precaution::SoftensTransition, _) => "more requests then fail until the design has reacted",
+        (Precaution::Margin, _) => "the design then passes so narrowly that another seed may refute it",
         (Precaution::OnlyGuard, _) => "it is the only new guard of this call against slow answers",
         (Precaution::Companion, Technique::RetryBudget) => "retries without a budget can cause the next overload",
         (Precaution::Companion, Technique::Timeout { .. }) => "a call that hangs then keeps its worker for longer",

@@ -56,6 +56,8 @@ pub enum Precaution {
     OnlyGuard,
     /// Clearly fewer requests fail with it until the design has reacted.
     SoftensTransition,
+    /// Without it the design passes so narrowly that another seed may refute it.
+    Margin,
 }
 
 /// The figures that are worse in the repaired file than in the original, in one run of each.

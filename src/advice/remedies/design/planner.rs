@@ -25,6 +25,8 @@ pub(super) struct Target {
     pub(super) test: Test,
     /// Whether the review has confirmed this very scenario.
     pub(super) is_confirmed: bool,
+    /// Whether the design has passed the experiment, and the scenario only demands a margin.
+    pub(super) is_for_margin: bool,
     pub(super) state: State,
     pub(super) attempts: Attempts,
 }
@@ -52,7 +54,8 @@ pub(super) struct Attempts {
 
 impl Target {
     pub(super) fn new(id: &WeaknessId, test: Test, is_confirmed: bool) -> Self {
-        Self { id: id.clone(), test, is_confirmed, state: State::Pending, attempts: Attempts::default() }
+        let attempts = Attempts::default();
+        Self { id: id.clone(), test, is_confirmed, is_for_margin: false, state: State::Pending, attempts }
     }
 }
 

@@ -55,7 +55,7 @@ fn finding_in_need<'p>(
     [variant, fewer]: [&Variant; 2],
 ) -> Option<&'p WeaknessId> {
     let bench = planner.bench;
-    let mut targets: Vec<_> = planner.targets.iter().collect();
+    let mut targets: Vec<_> = planner.targets.iter().filter(|target| !target.is_for_margin).collect();
     targets.sort_by_key(|target| !listed.contains(&target.id));
 
     let in_need = targets.into_iter().find(|it| bench.fails(&it.test, fewer) && bench.passes(&it.test, variant));
@@ -74,7 +74,10 @@ fn reason_to_keep(planner: &Planner<'_>, steps: &[&Step], [variant, fewer]: [&Va
         return None;
     }
 
-    if steps.iter().any(|step| planner.softens_transition(step, [variant, fewer])) {
+    let mut margins = planner.targets.iter().filter(|target| target.is_for_margin);
+    if margins.any(|it| planner.bench.fails(&it.test, fewer) && planner.bench.passes(&it.test, variant)) {
+        Some(Precaution::Margin)
+    } else if steps.iter().any(|step| planner.softens_transition(step, [variant, fewer])) {
         Some(Precaution::SoftensTransition)
     } else if steps.iter().any(|step| step.is_kept) {
         Some(Precaution::Companion)

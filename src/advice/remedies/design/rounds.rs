@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use partita_scenario::{Document, Scenario};
+use serde_json::Value;
 
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::gate;
@@ -48,6 +49,7 @@ struct Rank {
     unclear: usize,
     under_second_seed: usize,
     hunted_notes: usize,
+    narrow_passes: usize,
     steps: usize,
 }
 
@@ -169,12 +171,23 @@ impl<'a> Rounds<'a> {
                 .filter(|it| open().all(|known| known.id != it.id))
                 .count(),
             hunted_notes: others(Level::Note).filter(|note| self.outlives_repair(note)).count(),
+            narrow_passes: second.iter().chain([review]).flat_map(|it| self.narrow_passes(it)).count(),
             steps: variant.steps.len(),
         }
     }
 
     pub(super) fn is_wanted(&self, finding: &Weakness) -> bool {
         !finding.is_accepted && self.terms.only.is_none_or(|target| target.is_like(&finding.id))
+    }
+
+    /// Returns the narrow passes of those parts of the design that have been repaired.
+    fn narrow_passes<'r>(&self, review: &'r Review) -> Vec<&'r (WeaknessId, Value)> {
+        let is_repaired = |id: &WeaknessId| {
+            self.terms.only.is_none_or(|target| target.is_like(id))
+                && !self.terms.accepted.contains(&id.to_string())
+                && self.planner.targets.iter().any(|it| it.id.part == id.part && it.state == State::Repaired)
+        };
+        review.experiments.iter().flat_map(|it| &it.narrow_passes).filter(|(id, _)| is_repaired(id)).collect()
     }
 
     /// Whether the hunt still finds a kind of damage that was to be repaired. For an implied check, that is only a note.
@@ -298,6 +311,12 @@ impl<'a> Rounds<'a> {
             let targets = &mut self.planner.targets;
             targets.extend(Test::of_finding(finding, variant, registry).map(|test| Target::new(id, test, true)));
             targets.extend(others.map(|witness| Target::new(id, Test::Holds(witness, id.clone()), false)));
+        }
+
+        for (id, file) in self.narrow_passes(review) {
+            let test = Witness::new(file, variant, registry).map(|witness| Test::Holds(witness, id.clone()));
+            let target = test.map(|test| Target { is_for_margin: true, ..Target::new(id, test, false) });
+            self.planner.targets.extend(target);
         }
     }
 }
