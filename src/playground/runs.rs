@@ -148,7 +148,7 @@ pub(super) fn hunt(
     }
 
     let mut hunt = Hunt::default();
-    let mut doubt = None;
+    let mut doubted_seed = None;
 
     for seed in 0..count {
         let run = simulate(&document, &scenario, seed, Needs::FIGURES)?;
@@ -159,8 +159,7 @@ pub(super) fn hunt(
             return Ok(json!({ "seed": seed.to_string(), "failure": failure(found), "text": format!("{kept:#}\n") }));
         }
 
-        doubt = doubt
-            .or_else(|| run.checks.iter().find(|it| it.verdict != Verdict::Holds).map(|it| it.explanation.clone()));
+        doubted_seed = doubted_seed.or((run.verdict != Verdict::Holds).then_some(seed));
         tell(json!({ "runs": hunt.runs }));
         if hunt.is_hopeless() {
             break;
@@ -168,7 +167,13 @@ pub(super) fn hunt(
     }
 
     let lines = HuntReport { scenario: &scenario, hunt: &hunt }.lines();
-    let doubt = if hunt.is_inconclusive() { doubt } else { scenario.doubt_about_hunt() };
+    let doubt = match doubted_seed {
+        Some(seed) if hunt.is_inconclusive() => {
+            let run = simulate(&document, &scenario, seed, Needs::CAUSES)?;
+            run.checks.into_iter().find(|it| it.verdict != Verdict::Holds).map(|it| it.explanation)
+        }
+        _ => scenario.doubt_about_hunt(),
+    };
     Ok(json!({ "runs": hunt.runs, "doubt": doubt, "lines": lines }))
 }
 
