@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use partita_kernel::Arrange;
+use serde::de::IgnoredAny;
 
 use crate::reader::problem::quoted;
 use crate::reader::tree::{Member, Tree, TreeValue};
@@ -216,7 +217,7 @@ impl Parser<'_> {
         let text = &rest[..rest.find(tail).unwrap_or(rest.len())];
         self.at += text.len();
         let span = start..self.at;
-        let Some(digits) = well_formed_number(text) else {
+        if serde_json::from_str::<IgnoredAny>(text).is_err() {
             let flaw = SyntaxError::new(span, format!("`{text}` is not a number"));
             return Err(match text.trim_start_matches('-').as_bytes() {
                 [b'0', b'0'..=b'9', ..] => flaw.label("a number has no leading zero"),
@@ -225,9 +226,9 @@ impl Parser<'_> {
                 }
                 _ => flaw,
             });
-        };
-        if digits.parse::<f64>().is_ok_and(f64::is_finite) {
-            Ok(digits.to_owned())
+        }
+        if text.parse::<f64>().is_ok_and(f64::is_finite) {
+            Ok(text.to_owned())
         } else {
             Err(SyntaxError::new(span, format!("the number {text} is too large")))
         }
@@ -235,18 +236,12 @@ impl Parser<'_> {
 
     fn string(&mut self) -> Parsed<String> {
         let open = self.take();
-        let mut text = String::new();
         loop {
             let rest = &self.text[self.at..];
-            let plain = rest.find(|c: char| c == '"' || c == '\\' || c < ' ').unwrap_or(rest.len());
-            text.push_str(&rest[..plain]);
-            self.at += plain;
+            self.at += rest.find(|c: char| c == '"' || c == '\\' || c < ' ').unwrap_or(rest.len());
             match self.peek() {
-                Some(b'"') => {
-                    self.take();
-                    return Ok(text);
-                }
-                Some(b'\\') => text.push(self.escape()?),
+                Some(b'"') => break,
+                Some(b'\\') => self.skip_escape()?,
                 Some(b'\n' | b'\r') | None => {
                     return Err(SyntaxError::new(open..self.at, "this string has no closing quote on its line"));
                 }
@@ -256,62 +251,28 @@ impl Parser<'_> {
                 }
             }
         }
+
+        // All other escapes have been checked.
+        self.take();
+        serde_json::from_str(&self.text[open..self.at]).map_err(|_| {
+            let says =
+                "`\\u` must be followed by four hexadecimal digits, and half of a surrogate pair by its other half";
+            SyntaxError::new(open..self.at, says)
+        })
     }
 
-    fn escape(&mut self) -> Parsed<char> {
+    /// Skips a backslash and the character after it.
+    fn skip_escape(&mut self) -> Parsed<()> {
         let start = self.take();
-        let plain = match self.peek() {
-            Some(b'"') => '"',
-            Some(b'\\') => '\\',
-            Some(b'/') => '/',
-            Some(b'b') => '\u{8}',
-            Some(b'f') => '\u{c}',
-            Some(b'n') => '\n',
-            Some(b'r') => '\r',
-            Some(b't') => '\t',
-            Some(b'u') => return self.unicode_escape(start),
-            _ => {
-                let Some(escaped) = self.text[self.at..].chars().next() else {
-                    return Err(SyntaxError::new(start..self.at, "the file ends inside this escape"));
-                };
-                let says = format!("`\\{}` is not an escape", escaped.escape_debug());
-                return Err(SyntaxError::new(start..self.at + escaped.len_utf8(), says));
-            }
+        let Some(escaped) = self.text[self.at..].chars().next() else {
+            return Err(SyntaxError::new(start..self.at, "the file ends inside this escape"));
         };
-        self.take();
-        Ok(plain)
-    }
 
-    /// `\uXXXX`, or two of them for a character outside the basic plane (RFC 8259, section 7).
-    fn unicode_escape(&mut self, start: usize) -> Parsed<char> {
-        self.take();
-        let first = self.four_hex(start)?;
-        let code = if (0xd800..0xdc00).contains(&first) && self.text[self.at..].starts_with("\\u") {
-            self.at += 2;
-            let second = self.four_hex(start)?;
-            if !(0xdc00..0xe000).contains(&second) {
-                return Err(SyntaxError::new(
-                    start..self.at,
-                    "this escape is half of a surrogate pair: a low surrogate must follow",
-                ));
-            }
-            0x1_0000 + ((first - 0xd800) << 10) + (second - 0xdc00)
-        } else {
-            first
-        };
-        let half = || SyntaxError::new(start..self.at, "this escape is half of a surrogate pair");
-        char::from_u32(code).ok_or_else(half)
-    }
-
-    fn four_hex(&mut self, start: usize) -> Parsed<u32> {
-        let digits = self.text.get(self.at..self.at + 4).filter(|d| d.bytes().all(|b| b.is_ascii_hexdigit()));
-        match digits.and_then(|digits| u32::from_str_radix(digits, 16).ok()) {
-            Some(code) => {
-                self.at += 4;
-                Ok(code)
-            }
-            None => Err(SyntaxError::new(start..self.at, "`\\u` must be followed by four hexadecimal digits")),
+        self.at += escaped.len_utf8();
+        if !"\"\\/bfnrtu".contains(escaped) {
+            return Err(SyntaxError::new(start..self.at, format!("`\\{}` is not an escape", escaped.escape_debug())));
         }
+        Ok(())
     }
 
     fn unexpected(&self, wanted: &str) -> SyntaxError {
@@ -341,23 +302,6 @@ impl Parser<'_> {
         self.at += 1;
         self.at - 1
     }
-}
-
-/// Returns the text if it is a valid number by RFC 8259, section 6.
-fn well_formed_number(text: &str) -> Option<&str> {
-    fn digits(text: &str) -> Option<&str> {
-        let rest = text.trim_start_matches(|c: char| c.is_ascii_digit());
-        (rest.len() < text.len()).then_some(rest)
-    }
-    let unsigned = text.strip_prefix('-').unwrap_or(text);
-    let mut rest = unsigned.strip_prefix('0').or_else(|| digits(unsigned))?;
-    if let Some(fraction) = rest.strip_prefix('.') {
-        rest = digits(fraction)?;
-    }
-    if let Some(exponent) = rest.strip_prefix(['e', 'E']) {
-        rest = digits(exponent.strip_prefix(['+', '-']).unwrap_or(exponent))?;
-    }
-    rest.is_empty().then_some(text)
 }
 
 #[cfg(test)]
