@@ -236,7 +236,8 @@ impl Words {
 }
 
 impl ObjectKind {
-    const ALL: [Self; 13] = [
+    /// Every kind.
+    pub const ALL: [Self; 13] = [
         Self::Register,
         Self::Counter,
         Self::Set,

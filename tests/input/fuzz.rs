@@ -69,19 +69,7 @@ fn sample_run() -> (Scenario, Run) {
 
 /// What is said of a history: first whether it can be read, then what every checker says within a small budget.
 fn judged(bytes: &[u8], format: Option<Format>) -> String {
-    const KINDS: [ObjectKind; 10] = [
-        ObjectKind::Register,
-        ObjectKind::Counter,
-        ObjectKind::Set,
-        ObjectKind::Log,
-        ObjectKind::Queue,
-        ObjectKind::Lock,
-        ObjectKind::Mutex,
-        ObjectKind::UniqueIds,
-        ObjectKind::TransactionalList,
-        ObjectKind::TransactionalRegister,
-    ];
-    let kind = KINDS[bytes.len() % KINDS.len()];
+    let kind = ObjectKind::ALL[bytes.len() % ObjectKind::ALL.len()];
     let nil = if bytes.len().is_multiple_of(2) { Nil::Value } else { Nil::Unknown };
     let imported = match read(bytes, format, kind, nil) {
         Err(error) => return error.to_string(),

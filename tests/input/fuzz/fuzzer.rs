@@ -3,11 +3,9 @@
 //! After AFL (Zalewski, technical details, "Detecting new behaviors"), with what a target says instead of its branches: an
 //! input whose answer has a new shape joins the corpus, so that the next damage begins beyond the check that it passed.
 
-use std::cell::Cell;
 use std::collections::BTreeSet;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::Once;
 
+use partita_explore::{caught, quietly};
 use partita_kernel::{Draw, SplitMix64};
 
 /// Damages that are done to an input at most, one on top of the other.
@@ -162,28 +160,9 @@ fn shape(answer: &str) -> String {
     answer.lines().take(LINES_OF_SHAPE).map(line).collect()
 }
 
-thread_local! {
-    static IS_TRYING: Cell<bool> = const { Cell::new(false) };
-}
-
-/// What the target answers, or what its panic says; the panic is not printed.
+/// Returns the answer of the target, or the message of its panic, which is not printed.
 fn attempt(target: &impl Fn(&[u8]) -> String, input: &[u8]) -> Result<String, String> {
-    static HOOK: Once = Once::new();
-    HOOK.call_once(|| {
-        let usual = std::panic::take_hook();
-        std::panic::set_hook(Box::new(move |panic| {
-            if !IS_TRYING.get() {
-                usual(panic);
-            }
-        }));
-    });
-    IS_TRYING.set(true);
-    let answer = catch_unwind(AssertUnwindSafe(|| target(input)));
-    IS_TRYING.set(false);
-    answer.map_err(|panic| {
-        let text = panic.downcast_ref::<String>().cloned();
-        text.or_else(|| panic.downcast_ref::<&str>().map(ToString::to_string)).unwrap_or_default()
-    })
+    quietly(|| caught(|| target(input)))
 }
 
 /// Takes pieces out of an input, ever smaller ones, as long as the target still panics.
