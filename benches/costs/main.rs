@@ -3,20 +3,19 @@
 //!
 //! In `benches/`, `cargo bench --bench costs` prints it. All take turns, so that a machine that is shared and changes its speed
 //! treats them alike: the ratios say more than the times. `-- pending` repeats the rows with that word.
-//! Pin the process to one core: each sweep starts a thread. Some rows need `valgrind`, or `python3` with `simpy`.
+//! Pin the process to one core: each sweep starts a thread. `large.py` measures whole commands.
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
 mod loops;
 mod messages;
-mod services;
 
 use std::collections::BTreeSet;
 use std::hint::black_box;
 use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 
-use partita::scenario::{Document, Registry, Scenario};
+use partita::scenario::{Registry, Scenario};
 use partita_explore::{GridPoint, Sweep};
 use simulacra::{Simulation, Time};
 
@@ -32,8 +31,6 @@ const TURNS: usize = 31;
 /// Events or messages in a turn: enough to outweigh the caches that the turn before has left cold.
 const SLICE: u64 = 50_000;
 
-const LONG: &str = include_str!("../long.json");
-
 /// Does some work, and returns how long one unit of it took, in seconds.
 type Turn = Box<dyn FnMut() -> f64>;
 
@@ -42,12 +39,11 @@ struct Row {
     what: String,
     ours: Turn,
     others: Vec<(&'static str, Turn)>,
-    turns: usize,
 }
 
 impl Row {
     fn new(what: impl Into<String>, ours: impl FnMut() -> f64 + 'static) -> Self {
-        Self { what: what.into(), ours: Box::new(ours), others: Vec::new(), turns: TURNS }
+        Self { what: what.into(), ours: Box::new(ours), others: Vec::new() }
     }
 
     fn beside(mut self, name: &'static str, other: impl FnMut() -> f64 + 'static) -> Self {
@@ -57,7 +53,7 @@ impl Row {
 
     fn print(mut self) {
         let mut times = vec![Vec::new(); 1 + self.others.len()];
-        for _ in 0..self.turns {
+        for _ in 0..TURNS {
             let others = self.others.iter_mut().map(|(_, turn)| turn);
             std::iter::once(&mut self.ours)
                 .chain(others)
@@ -66,7 +62,7 @@ impl Row {
         }
         let median = |mut times: Vec<f64>| {
             times.sort_unstable_by(f64::total_cmp);
-            times[self.turns / 2]
+            times[TURNS / 2]
         };
         let times: Vec<f64> = times.into_iter().map(median).collect();
         let others: Vec<_> =
@@ -136,15 +132,6 @@ fn sweep(text: &str, seeds: u64, units: u64) -> impl FnMut() -> f64 + use<> {
     }
 }
 
-/// Ten seconds of the long run, with a ring of replicas in place of its store.
-fn quorum(replicas: u32) -> impl FnMut() -> f64 {
-    let store = format!(r#"{{ "quorum": {{ "replicas": {replicas}, "n": 3, "r": 2, "w": 2 }} }}"#);
-    let changes =
-        [("/services/store", &*store), ("/duration", r#""10s""#), ("/hypothesis/always", r#"["convergence"]"#)];
-    let document = Document::parse("bench", LONG.as_bytes()).expect("JSON").set_all(changes).expect("its parts");
-    sweep(&document.source().text, 1, REQUESTS)
-}
-
 fn rows() -> Vec<Row> {
     let mut rows = Vec::new();
     for nodes in [5, 100] {
@@ -165,24 +152,16 @@ fn rows() -> Vec<Row> {
     let (direct, guarded) = (include_str!("../calls/direct.json"), include_str!("../calls/guarded.json"));
     let row = Row::new("request through an api with five guards", sweep(guarded, 1, REQUESTS));
     rows.push(row.beside("request alone", sweep(direct, 1, REQUESTS)));
-    let row = Row::new("request to a `quorum` of 50 replicas", quorum(50));
-    rows.push(row.beside("5 replicas", quorum(5)));
     rows.push(Row::new("seeds of `raft-200.json`", sweep(RAFT_200, 8, 1)));
     rows
 }
 
-/// How many requests a run of `benches/calls/` has, and about as many ten seconds of the long run.
+/// How many requests a run of `benches/calls/` has.
 const REQUESTS: u64 = 10_000;
 
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    if let [first, name, size] = &arguments[..]
-        && first == services::JOB
-    {
-        return services::job(name, size.parse().expect("a number"));
-    }
     let is_wanted = |what: &str| arguments.iter().all(|word| word.starts_with('-') || what.contains(word.as_str()));
     println!("| what | Partita | beside it | ratio to the fastest |\n|---|---|---|---|");
-    services::print_counted_rows(is_wanted);
-    services::speed_rows().into_iter().chain(rows()).filter(|row| is_wanted(&row.what)).for_each(Row::print);
+    rows().into_iter().filter(|row| is_wanted(&row.what)).for_each(Row::print);
 }

@@ -1,12 +1,12 @@
 //! Counts the failures per processor second of a hunt without and with walks. They take turns on one thread, so that a busy machine slows both alike.
 
 use std::error::Error;
-use std::sync::LazyLock;
-use std::time::Instant;
 
 use partita::scenario::{Document, Registry, Scenario};
 use partita_explore::Hunt;
 use serde_json::{Value, json};
+
+use crate::clock::processor_seconds;
 
 /// The time of each search for one bug. A search stops earlier if it has enough failures, once it has run the first seeds.
 pub(crate) const SECONDS: f64 = 30.0;
@@ -39,14 +39,6 @@ impl Campaign {
     fn rate(&self) -> f64 {
         f64::from(self.failures.max(1)) / self.seconds
     }
-}
-
-/// Returns the processor time of this thread on Linux, and the elapsed time elsewhere.
-fn processor_seconds() -> f64 {
-    static START: LazyLock<Instant> = LazyLock::new(Instant::now);
-    let statistics = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
-    let nanoseconds = statistics.split(' ').next().and_then(|word| word.parse::<f64>().ok());
-    nanoseconds.map_or_else(|| START.elapsed().as_secs_f64(), |it| it / 1e9)
 }
 
 pub(crate) fn scenario(file: &Value, registry: &Registry) -> Result<Scenario, Box<dyn Error>> {

@@ -9,6 +9,8 @@
 )]
 
 mod atlas;
+#[path = "../clock.rs"]
+mod clock;
 mod comparison;
 mod fast_paxos;
 mod gryff;
