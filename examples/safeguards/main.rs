@@ -10,14 +10,15 @@
 
 mod catalogue;
 mod measure;
+#[path = "../../tests/support/parallel.rs"]
+mod parallel;
 mod summary;
 
 use std::process::ExitCode;
-use std::sync::OnceLock;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 use catalogue::Safeguard;
 use measure::{Broken, Outcome, Search, inconclusive_runs, path};
+use parallel::in_parallel;
 use summary::{CHECK, FIRST_SEED, SIZE, STEPS};
 
 /// The allocator of the program: with the system's, runs spend a third of their time on memory.
@@ -194,22 +195,4 @@ fn renew(names: &[String]) -> Vec<String> {
     let missing =
         (known.len() < rows.len()).then(|| format!("the page lacks {} of its rows", rows.len() - known.len()));
     missing.into_iter().chain(std::fs::write(path(PAGE), page).err().map(|error| error.to_string())).collect()
-}
-
-/// Returns the results of all tasks in their order, made on as many threads as there are processors.
-fn in_parallel<T: Sync, R: Send + Sync>(tasks: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
-    let results: Vec<_> = tasks.iter().map(|_| OnceLock::new()).collect();
-    let next = AtomicUsize::new(0);
-
-    std::thread::scope(|scope| {
-        for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
-            scope.spawn(|| {
-                while let Some((task, result)) = tasks.iter().zip(&results).nth(next.fetch_add(1, Ordering::Relaxed))
-                {
-                    result.get_or_init(|| work(task));
-                }
-            });
-        }
-    });
-    results.into_iter().filter_map(OnceLock::into_inner).collect()
 }

@@ -49,36 +49,24 @@ pub struct CrashPoint {
 }
 
 /// Why no process could be crashed.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum CrashPointsError {
     /// A run was not possible.
+    #[error(transparent)]
     Run(RunError),
     /// No client has sent such a request.
+    #[error("no client has sent a request named {0}")]
     NoSuchRequest(String),
     /// No request was named, and there is no answered request that changes state to use as the default.
+    #[error("no request that changes state was answered: name a request")]
     NoRequest,
     /// The scenario does not accept another fault, for the given reason.
+    #[error("{0}")]
     Refused(String),
     /// The trace, in which the steps of the request are found, does not fit into the memory limit.
+    #[error(r#"the search needs the whole trace, which exceeds the memory limit: lower the "duration", or raise "memory" in "limits""#)]
     TraceTooLarge,
 }
-
-impl std::fmt::Display for CrashPointsError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Run(error) => error.fmt(f),
-            Self::NoSuchRequest(name) => write!(f, "no client has sent a request named {name}"),
-            Self::NoRequest => f.write_str("no request that changes state was answered: name a request"),
-            Self::Refused(says) => f.write_str(says),
-            Self::TraceTooLarge => f.write_str(
-                "the search needs the whole trace, which exceeds the memory limit: \
-                 lower the \"duration\", or raise \"memory\" in \"limits\"",
-            ),
-        }
-    }
-}
-
-impl std::error::Error for CrashPointsError {}
 
 /// The largest number of crashes.
 const MOST: usize = 1_000;

@@ -102,6 +102,7 @@ pub fn histogram_log<'a>(histograms: impl Iterator<Item = (String, &'a Latencies
 
 #[cfg(test)]
 mod tests {
+    use base64::prelude::*;
     use hdrhistogram::serialization::Deserializer;
     use hdrhistogram::serialization::interval_log::{IntervalLogIterator, LogEntry};
     use proptest::prelude::*;
@@ -148,7 +149,7 @@ mod tests {
         assert_eq!(interval.tag().map(|tag| tag.as_str().to_owned()), Some("point-0".to_owned()));
         assert_eq!(interval.duration(), Duration::from_secs(2));
         assert!((2.0..2.01).contains(&interval.max()), "milliseconds, to three digits: {}", interval.max());
-        let bytes = base64(interval.encoded_histogram());
+        let bytes = BASE64_STANDARD.decode(interval.encoded_histogram()).expect("base64");
         let histogram: Histogram<u64> = Deserializer::new().deserialize(&mut &bytes[..]).expect("a histogram");
         assert_eq!((histogram.len(), histogram.value_at_quantile(0.5) / 1_000), (4, 1_000));
     }
@@ -160,21 +161,5 @@ mod tests {
         let entries: Vec<_> = IntervalLogIterator::new(&log).map(|entry| entry.expect("an entry")).collect();
         let [LogEntry::Interval(interval)] = &entries[..] else { panic!("{} entries", entries.len()) };
         assert_eq!(interval.tag(), None);
-    }
-
-    /// Decodes base64.
-    fn base64(text: &str) -> Vec<u8> {
-        let digit = |c: u8| match c {
-            b'A'..=b'Z' => c - b'A',
-            b'a'..=b'z' => c - b'a' + 26,
-            b'0'..=b'9' => c - b'0' + 52,
-            b'+' => 62,
-            _ => 63,
-        };
-        let digits: Vec<u8> = text.bytes().filter(|&c| c != b'=').map(digit).collect();
-        let bits = |digits: &[u8]| {
-            digits.iter().fold(0u32, |bits, &digit| bits << 6 | u32::from(digit)) << (6 * (4 - digits.len()))
-        };
-        digits.chunks(4).flat_map(|four| bits(four).to_be_bytes()[1..four.len()].to_vec()).collect()
     }
 }

@@ -1,7 +1,6 @@
 //! The builder of a simulation.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use petgraph::data::{Element, FromElements};
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -78,32 +77,21 @@ impl Default for HostSettings {
 }
 
 /// Why a simulation cannot be built.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum BuildError {
     /// Two nodes or services have this name.
+    #[error("the name \"{0}\" is taken twice")]
     NameTaken(String),
     /// Two names hash to the same random stream: rename one.
+    #[error("\"{0}\" and \"{1}\" would share one random stream; rename one of them")]
     StreamClash(String, String),
     /// There are more nodes than node ids.
+    #[error("a simulation has at most 2^24 nodes")]
     TooManyNodes,
     /// There are more than [`MOST_ZONES`].
+    #[error("a simulation has at most {MOST_ZONES} zones")]
     TooManyZones,
 }
-
-impl fmt::Display for BuildError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NameTaken(name) => write!(f, "the name \"{name}\" is taken twice"),
-            Self::StreamClash(one, other) => {
-                write!(f, "\"{one}\" and \"{other}\" would share one random stream; rename one of them")
-            }
-            Self::TooManyNodes => f.write_str("a simulation has at most 2^24 nodes"),
-            Self::TooManyZones => write!(f, "a simulation has at most {MOST_ZONES} zones"),
-        }
-    }
-}
-
-impl std::error::Error for BuildError {}
 
 /// The largest number of nodes. The agenda could not hold one pending event for each of more.
 const MOST_NODES: usize = 1 << 24;

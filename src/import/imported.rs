@@ -1,7 +1,6 @@
 //! The result of an import, and its errors.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use partita_host::Key;
 use partita_kernel::Span;
@@ -82,7 +81,8 @@ pub struct Imported {
 }
 
 /// The reason why the input is not a history.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{line}:{column}: {says}")]
 pub struct ReadError {
     /// The line of the error, counted from 1.
     pub line: usize,
@@ -93,11 +93,3 @@ pub struct ReadError {
     /// Whether the input does not resemble a history at all, so the user may have named the wrong file.
     pub is_other: bool,
 }
-
-impl fmt::Display for ReadError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}: {}", self.line, self.column, self.says)
-    }
-}
-
-impl std::error::Error for ReadError {}

@@ -1,7 +1,5 @@
 //! The agenda of a run: every event that is still to happen, and the present instant.
 
-use std::fmt;
-
 use super::pending::Ladder;
 use super::{EventClass, EventKey, Span, Time};
 
@@ -17,27 +15,18 @@ pub struct EventId {
 }
 
 /// Why an event could not be scheduled.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum Full {
     /// The run has scheduled 2^36 events in order of arrival.
+    #[error("the run has scheduled 2^36 events, the most that it can order")]
     SequenceExhausted,
     /// 2^24 events are pending.
+    #[error("2^24 events are pending, the most that a run can hold")]
     SlotsExhausted,
     /// The event was to happen before the present instant.
+    #[error("an event was scheduled before the present instant")]
     InThePast,
 }
-
-impl fmt::Display for Full {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::SequenceExhausted => "the run has scheduled 2^36 events, the most that it can order",
-            Self::SlotsExhausted => "2^24 events are pending, the most that a run can hold",
-            Self::InThePast => "an event was scheduled before the present instant",
-        })
-    }
-}
-
-impl std::error::Error for Full {}
 
 /// Events of type `E` in a slab, their keys in a priority queue, and the present instant.
 ///

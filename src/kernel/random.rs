@@ -62,11 +62,13 @@ impl fmt::Display for StreamName {
 }
 
 /// Why a stream cannot be opened: it would draw the same words as another.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StreamClash {
     /// That stream was opened before.
+    #[error("the random stream {0} is opened twice")]
     OpenedTwice(StreamName),
     /// Two names hash to one stream: one of them must be changed.
+    #[error("the random streams {opened} and {refused} would draw the same words: rename one")]
     SameStream {
         /// The name that was opened before.
         opened: StreamName,
@@ -74,19 +76,6 @@ pub enum StreamClash {
         refused: StreamName,
     },
 }
-
-impl fmt::Display for StreamClash {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::OpenedTwice(name) => write!(f, "the random stream {name} is opened twice"),
-            Self::SameStream { opened, refused } => {
-                write!(f, "the random streams {opened} and {refused} would draw the same words: rename one")
-            }
-        }
-    }
-}
-
-impl std::error::Error for StreamClash {}
 
 /// The random streams of one run.
 ///

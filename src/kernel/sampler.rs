@@ -7,7 +7,6 @@
 use super::counter::SplitMix64;
 use super::draw::{Draw, scale};
 use super::time::Span;
-use std::fmt;
 use std::sync::Arc;
 
 /// A distribution of time spans with validated parameters. Each constructor says how many random words a sample takes.
@@ -46,16 +45,9 @@ struct MixturePart {
 }
 
 /// Why a distribution cannot have these parameters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
 pub struct SamplerError(&'static str);
-
-impl fmt::Display for SamplerError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.0)
-    }
-}
-
-impl std::error::Error for SamplerError {}
 
 /// Fails with `otherwise` unless `condition` holds.
 pub(super) fn require(condition: bool, otherwise: &'static str) -> Result<(), SamplerError> {

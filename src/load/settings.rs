@@ -1,7 +1,6 @@
 //! The settings of a client.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use partita_call::Policy;
 use partita_host::{NodeId, Request, RequestSizes};
@@ -120,33 +119,24 @@ impl ScriptedOperation {
 }
 
 /// Why the settings of a load are invalid.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum LoadError {
     /// Two clients have this name.
+    #[error("two clients are named \"{0}\"")]
     NameTaken(String),
     /// The client of this name has no service to call.
+    #[error("the client \"{0}\" has no service to call")]
     NoTargets(String),
     /// Two listed operations have this id.
+    #[error("two operations have the id \"{0}\"")]
     NumberTaken(String),
     /// The listed operation with this id starts after its client has stopped.
+    #[error("the operation \"{0}\" starts after the end of the load")]
     StartsTooLate(String),
     /// There are more clients than 2^20.
+    #[error("a load has at most 2^20 clients")]
     TooManyClients,
     /// Two clients would draw the same random numbers.
+    #[error(transparent)]
     Stream(StreamClash),
 }
-
-impl fmt::Display for LoadError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NameTaken(name) => write!(f, "two clients are named \"{name}\""),
-            Self::NoTargets(name) => write!(f, "the client \"{name}\" has no service to call"),
-            Self::NumberTaken(id) => write!(f, "two operations have the id \"{id}\""),
-            Self::StartsTooLate(id) => write!(f, "the operation \"{id}\" starts after the end of the load"),
-            Self::TooManyClients => f.write_str("a load has at most 2^20 clients"),
-            Self::Stream(clash) => clash.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for LoadError {}

@@ -1,6 +1,5 @@
 //! Partita's end of the connection to a tracer.
 
-use std::fmt;
 use std::io::{self, BufReader, ErrorKind, Read};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
@@ -20,20 +19,13 @@ use crate::sys::takeover;
 const CANCELLATION_PERIOD: Duration = Duration::from_millis(100);
 
 /// The reason why a tracer answers no more commands.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, thiserror::Error)]
 pub enum TracerError {
+    #[error("the run was cancelled")]
     Cancelled,
     /// A sentence for the user.
+    #[error("{0}")]
     Failed(String),
-}
-
-impl fmt::Display for TracerError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Cancelled => f.write_str("the run was cancelled"),
-            Self::Failed(reason) => f.write_str(reason),
-        }
-    }
 }
 
 /// The tracer's output. A read fails once the run is cancelled.

@@ -1,6 +1,6 @@
 //! Suggested commands work when they are pasted, and replace no file.
 
-use std::fs::{self, File};
+use std::fs::File;
 
 use crate::support::{self, Folder, Printed, REFUTED, assert_says};
 
@@ -37,9 +37,7 @@ fn odd_names_can_be_pasted() {
 fn the_explorations_of_answers_and_of_the_help_find_a_failure() {
     let folder = Folder::new("suggested-explorations");
     let mut texts = vec![folder.run("help explore", 0).stdout];
-    let topics = fs::read_dir(support::root().join("scenarios")).expect("a folder");
-    let files = topics.flatten().filter_map(|topic| fs::read_dir(topic.path()).ok()).flatten().flatten();
-    texts.extend(files.filter_map(|file| fs::read_to_string(file.path()).ok()));
+    texts.extend(support::files_with_extension("scenarios", "json").iter().map(support::text_of));
     let parts = texts.iter().flat_map(|text| text.split(['`', '\n']));
     let commands: Vec<_> = parts.filter_map(|part| part.trim().strip_prefix("partita explore ")).collect();
     assert!(commands.len() >= 3, "{commands:?}");

@@ -11,6 +11,7 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use circles::Files;
+use source::Code;
 
 use crate::support;
 
@@ -96,13 +97,13 @@ fn layer(module: &str) -> Option<usize> {
 }
 
 /// The forbidden dependencies in the code of a source, whose path in the crate is `place`.
-fn violations(place: &[String], code: &str) -> Vec<String> {
+fn violations(place: &[String], code: &Code) -> Vec<String> {
     let module = place[0].as_str();
     let mine = layer(module).unwrap_or_else(|| panic!("{module} is in no layer"));
     let mut found = BTreeSet::new();
-    for path in source::paths(code) {
+    for path in &code.paths {
         let joined = path.join("::");
-        if let Some(other) = module_of(place, &path)
+        if let Some(other) = module_of(place, path)
             && let Some(theirs) = layer(&other)
         {
             let pair = (module, other.as_str());
@@ -137,7 +138,7 @@ struct Source {
     file: PathBuf,
     /// Its path in the crate: `["host", "disk", "image"]`.
     place: Vec<String>,
-    code: String,
+    code: Code,
 }
 
 /// Every source of the library, without tests.
@@ -161,13 +162,9 @@ fn read_sources() -> Vec<Source> {
             continue;
         }
         let text = std::fs::read_to_string(&file).expect("a readable source");
-        let (code, test_modules) = source::without_tests(&source::code(&text));
-        tests.extend(test_modules.into_iter().map(|name| [place.clone(), vec![name]].concat()));
-        let is_package = root.join(&place[0]).join("Cargo.toml").exists();
-        let code = if is_package { code.replace("crate::", &format!("crate::{}::", place[0])) } else { code };
-
-        // Each package is read as if it were a module of one crate.
-        let code = code.replace("partita_", "crate::");
+        let package = root.join(&place[0]).join("Cargo.toml").exists().then_some(place[0].as_str());
+        let code = Code::of(&text, package).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+        tests.extend(code.test_modules.iter().map(|name| [&place[..], std::slice::from_ref(name)].concat()));
         sources.push(Source { file, place, code });
     }
     sources.retain(|source| !(1..=source.place.len()).any(|depth| tests.contains(&source.place[..depth])));
@@ -194,7 +191,7 @@ const IN_ONE_DIRECTION: [&str; 8] = ["advice", "cli", "explore", "fault", "impor
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn files_use_each_other_in_one_direction() {
     let sources = sources();
-    let circles = Files::new(sources.iter().map(|source| (&source.place, source.code.as_str()))).circles();
+    let circles = Files::new(sources.iter().map(|source| (&source.place, &source.code))).circles();
     let is_ruled = |circle: &&Vec<String>| {
         circle.iter().any(|file| IN_ONE_DIRECTION.contains(&file.split('/').next().unwrap_or_default()))
     };
@@ -206,8 +203,8 @@ fn files_use_each_other_in_one_direction() {
 fn circles_are_found_through_exports() {
     let check = |files: &[(&str, &str)], expected: &[&str]| {
         let place = |name: &str| name.split('/').map(str::to_owned).collect::<Vec<_>>();
-        let files: Vec<_> = files.iter().map(|(name, code)| (place(name), *code)).collect();
-        let circles = Files::new(files.iter().map(|(place, code)| (place, *code))).circles();
+        let files: Vec<_> = files.iter().map(|(name, code)| (place(name), Code::of_statements(code))).collect();
+        let circles = Files::new(files.iter().map(|(place, code)| (place, code))).circles();
         assert_eq!(circles.iter().map(|circle| circle.join(" ")).collect::<Vec<_>>(), expected);
     };
     let front = ("a", "mod b; mod c; pub use b::B; use c::f; fn g() {}");
@@ -220,8 +217,7 @@ fn circles_are_found_through_exports() {
 fn forbidden_dependencies_are_found() {
     let check = |place: &str, code: &str, expected: &[&str]| {
         let place: Vec<_> = place.split("::").map(str::to_owned).collect();
-        let (code, _) = source::without_tests(&source::code(code));
-        assert_eq!(violations(&place, &code), expected, "{code}");
+        assert_eq!(violations(&place, &Code::of_statements(code)), expected, "{code}");
     };
     check("host::life", "use crate::kernel::Time;", &[]);
     check("kernel::time", "use crate::host::Node;", &["kernel uses host: crate::host::Node"]);
@@ -245,29 +241,24 @@ fn forbidden_dependencies_are_found() {
     check("check", "dbg!(1)", &["check depends on the outside world: dbg::!"]);
     check("host", "use std::time::{Duration, Instant};", &["host depends on the outside world: std::time::Instant"]);
     check("check", "serde_json::json!({})", &["check uses the crate serde_json::json::!"]);
+    check(
+        "check",
+        "assert!(a != b, \"{}\", [std::env::args(), dbg!(1)])",
+        &["check depends on the outside world: dbg::!", "check depends on the outside world: std::env::args"],
+    );
+    check("kernel", "use partita_host::{self as other};", &["kernel uses host: crate::host"]);
     check("report", "use clap::Parser;", &["report uses the crate clap::Parser"]);
     check("kernel", "/// See [`crate::host`]\n// std::fs::read\nfn f() { \"std::env::var\"; }", &[]);
     check("kernel", "#[cfg(test)]\nmod tests { use crate::host::Node; }", &[]);
 }
 
-/// The types whose `Message` leaves its size to the default.
-fn unsized_messages(code: &str) -> Vec<&str> {
-    let impls = code.split("Message for ").skip(1);
-    let without =
-        impls.filter(|text| !text.split("\nimpl").next().is_some_and(|body| body.contains("fn size_bytes")));
-    without.filter_map(|text| text.split_whitespace().next()).collect()
-}
-
 #[test]
 fn messages_have_the_same_size_on_every_platform() {
-    assert_eq!(unsized_messages("impl Message for A { fn kind() {} }\nimpl B { fn size_bytes() {} }"), ["A"]);
-    let sources = sources();
-    assert!(
-        sources.iter().filter(|source| source.code.contains("Message for ")).count() > 4,
-        "no messages are found"
-    );
-    for source in sources {
-        assert_eq!(unsized_messages(&source.code), [""; 0], "{}: state size_bytes", source.file.display());
+    let impls = sources().iter().flat_map(|source| &source.code.impls);
+    let messages: Vec<_> = impls.filter(|it| it.of_trait.as_deref() == Some("Message")).collect();
+    assert!(messages.len() > 4, "no messages are found");
+    for message in messages {
+        assert!(message.methods.contains(&"size_bytes".to_owned()), "{} has to state size_bytes", message.owner);
     }
 }
 

@@ -1,7 +1,6 @@
 //! Transactions as clients saw them.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 use partita_host::{Key, Request, Value, parts_of};
 use partita_kernel::{Arrange, Time};
@@ -101,40 +100,23 @@ pub struct TransactionHistory {
 }
 
 /// The reason why the input is not a valid [`TransactionHistory`].
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum TransactionError {
     /// An object is used as a list and as a register.
+    #[error("{0} is used as a list and as a register; use separate keys for each type of object")]
     MixedTypes(Key),
     /// An operation that is not a read, write or append: its id and its request.
+    #[error(
+        "{0} ({1}) is not a transaction; transactions consist of reads, writes of registers and appends to lists"
+    )]
     Unsupported(String, Request),
     /// A transaction whose numbers of reads and of results differ: its id and both numbers.
+    #[error("{0} needs one result for each read (reads: {1}, results: {2})")]
     Answers(String, usize, usize),
     /// An operation (its id) that reads or writes a value that its object cannot hold.
+    #[error("{0} has {2} for {1}; a list must hold a list and a register one number, and nil cannot be written")]
     WrongValue(String, Key, Value),
 }
-
-impl fmt::Display for TransactionError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::MixedTypes(key) => {
-                write!(f, "{key} is used as a list and as a register; use separate keys for each type of object")
-            }
-            Self::Unsupported(id, request) => write!(
-                f,
-                "{id} ({request}) is not a transaction; transactions consist of reads, writes of registers and appends to lists"
-            ),
-            Self::Answers(id, reads, values) => {
-                write!(f, "{id} needs one result for each read (reads: {reads}, results: {values})")
-            }
-            Self::WrongValue(id, key, value) => write!(
-                f,
-                "{id} has {value} for {key}; a list must hold a list and a register one number, and nil cannot be written"
-            ),
-        }
-    }
-}
-
-impl std::error::Error for TransactionError {}
 
 impl TransactionHistory {
     /// Builds a history. The reads of transactions that did not commit are dropped, because their clients never got

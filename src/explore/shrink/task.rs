@@ -97,34 +97,25 @@ pub struct Shrunk {
 }
 
 /// Why a run cannot be shrunk.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum ShrinkError {
     /// The run did not fail.
+    #[error("the run does not fail: there is nothing to shrink")]
     Holds,
     /// The scenario cannot be run.
+    #[error(transparent)]
     Run(RunError),
     /// The resolved scenario is invalid, which is a bug in the simulator.
+    #[error("the resolved scenario is invalid: {0}")]
     Resolved(Box<Problems>),
     /// The resolved scenario does not fail in the same way. Either the simulator has a bug, or a node uses something
     /// outside its context.
+    #[error(
+        "a replay differs from the run, so a node is probably nondeterministic: \
+         `run --check-determinism` shows the first difference and the usual causes"
+    )]
     NotReplayed,
 }
-
-impl fmt::Display for ShrinkError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Holds => f.write_str("the run does not fail: there is nothing to shrink"),
-            Self::Run(error) => error.fmt(f),
-            Self::Resolved(problems) => write!(f, "the resolved scenario is invalid: {problems}"),
-            Self::NotReplayed => f.write_str(
-                "a replay differs from the run, so a node is probably nondeterministic: \
-                     `run --check-determinism` shows the first difference and the usual causes",
-            ),
-        }
-    }
-}
-
-impl std::error::Error for ShrinkError {}
 
 /// A part of a scenario that shrinking has removed.
 #[derive(Clone, PartialEq, Eq, Debug)]

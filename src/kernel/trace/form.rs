@@ -5,7 +5,6 @@ use crate::digest::Digest;
 use crate::hash::StableHasher;
 use crate::interner::TextList;
 use crate::time::Time;
-use std::fmt;
 use std::hash::Hasher;
 use std::io::{self, Write};
 
@@ -30,32 +29,21 @@ pub struct DecodedTrace {
 }
 
 /// Why some bytes are not a trace.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TraceError {
     /// They do not start as a trace does.
+    #[error("this is not a trace: it does not start with `partita`")]
     NotATrace,
     /// They are a trace of a version that this program cannot read.
+    #[error("this trace has format version {0}; this program reads version {VERSION}")]
     Version(u32),
     /// They end too early.
+    #[error("the trace is truncated")]
     Truncated,
     /// They were changed after they were written. The text says which check failed.
+    #[error("the trace is corrupted: {0}")]
     Corrupted(&'static str),
 }
-
-impl fmt::Display for TraceError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NotATrace => f.write_str("this is not a trace: it does not start with `partita`"),
-            Self::Version(version) => {
-                write!(f, "this trace has format version {version}; this program reads version {VERSION}")
-            }
-            Self::Truncated => f.write_str("the trace is truncated"),
-            Self::Corrupted(what) => write!(f, "the trace is corrupted: {what}"),
-        }
-    }
-}
-
-impl std::error::Error for TraceError {}
 
 impl DecodedTrace {
     /// Reads the canonical form.

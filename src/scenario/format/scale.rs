@@ -4,8 +4,7 @@ use partita_kernel::Span;
 
 use crate::format::faults::drain_times;
 use crate::model::deployable::Deployable;
-use crate::model::service::MOST_HANDLERS;
-use crate::model::service::{Machine, ScaleSpec, Target};
+use crate::model::service::{MOST_HANDLERS, Machine, ScaleSpec, Target};
 use crate::reader::input::{Fields, Role, Tuning, count, duration, kind, object, positive_duration, ratio, tagged};
 use crate::reader::problem::{Place, Problem, Problems};
 

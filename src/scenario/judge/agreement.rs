@@ -9,10 +9,9 @@ use partita_check::finding::{Finding, FindingSubject, HarmKind, Reason, Text, te
 use partita_check::{Class, Phase, Verdict};
 use partita_host::{Key, Request};
 
-use crate::judge::endings;
-use crate::judge::is_judged_in;
 use crate::judge::lead::{Disagreement, Judged, Lead};
 use crate::judge::tally::Tally;
+use crate::judge::{endings, is_judged_in};
 use crate::model::descriptor::StoreComparison;
 use crate::model::faults::Heal;
 use crate::model::hypothesis::Clause;

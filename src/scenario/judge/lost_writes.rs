@@ -6,11 +6,10 @@ use partita_check::finding::{Finding, HarmKind, HarmedItem, Measure, Reason, Tex
 use partita_check::{Class, Expectation, Phase, Verdict, by_number};
 use partita_host::Request;
 
-use crate::judge::endings;
-use crate::judge::is_judged_in;
 use crate::judge::lead::{LateWrites, ServiceFinding, ServiceTrail};
 use crate::judge::loss_witness::{LossStory, late_witness};
 use crate::judge::tally::Tally;
+use crate::judge::{endings, is_judged_in};
 use crate::model::indices::StoreIndex;
 use crate::model::object_scopes::is_acknowledged_write;
 use crate::observe::evidence::ServiceEvidence;

@@ -1,8 +1,7 @@
 //! The finding on a check from the folder of a program.
 
-use partita_check::Class;
 use partita_check::finding::{Finding, FindingSubject, Text};
-use partita_check::text;
+use partita_check::{Class, text};
 use partita_store::ScriptResult;
 
 use crate::model::hypothesis::Clause;

@@ -3,41 +3,30 @@
 use partita_fault::PlanError;
 use partita_host::BuildError;
 use partita_load::LoadError;
-use std::fmt;
 
 /// Why a scenario cannot be run, although its file is well-formed.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum RunError {
     /// The scenario's nodes cannot be built.
+    #[error(transparent)]
     Build(BuildError),
     /// The scenario's clients are invalid.
+    #[error(transparent)]
     Load(LoadError),
     /// The scenario's faults are invalid.
+    #[error(transparent)]
     Plan(PlanError),
     /// The values that the seed drew are invalid; the string says why.
+    #[error("{0}")]
     Drawn(String),
     /// The run was [cancelled](crate::Scenario::cancelled_by).
+    #[error("it was cancelled before its end")]
     Cancelled,
     /// An exploration needs a copy of the run, but cloning a node has panicked with this message.
+    #[error("exploration clones the nodes, but {0}; use `sweep` to try many seeds instead")]
     NotCloneable(String),
     /// The real processes of the scenario cannot be run; the string says why.
+    #[error("{0}")]
     Processes(String),
 }
-
-impl fmt::Display for RunError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Build(error) => error.fmt(f),
-            Self::Load(error) => error.fmt(f),
-            Self::Plan(error) => error.fmt(f),
-            Self::Drawn(says) | Self::Processes(says) => f.write_str(says),
-            Self::Cancelled => f.write_str("it was cancelled before its end"),
-            Self::NotCloneable(message) => {
-                write!(f, "exploration clones the nodes, but {message}; use `sweep` to try many seeds instead")
-            }
-        }
-    }
-}
-
-impl std::error::Error for RunError {}

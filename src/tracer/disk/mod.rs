@@ -18,8 +18,7 @@ mod pending;
 #[cfg(test)]
 mod tests;
 
-use std::collections::btree_map;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, btree_map};
 use std::fs::File;
 use std::io;
 use std::ops::Range;

@@ -5,30 +5,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use super::source::{self, Import};
+use super::Code;
 
 /// Where a file stands in the crate: `["host", "disk", "image"]`.
 type Place = Vec<String>;
 
 /// The files of a crate, by their places, with what each imports and what it defines.
-pub struct Files(BTreeMap<Place, File>);
+pub struct Files<'a>(BTreeMap<Place, &'a Code>);
 
-struct File {
-    imports: Vec<Import>,
-    defined: BTreeSet<String>,
-    paths: Vec<Vec<String>>,
-}
-
-impl Files {
-    pub fn new<'a>(sources: impl Iterator<Item = (&'a Place, &'a str)>) -> Self {
-        let file = |code: &str| {
-            let (imports, mut paths) = (source::imports(code), source::paths(code));
-            // What is only passed on is used by others, and a single word is no path.
-            let is_passed_on = |path: &Vec<_>| imports.iter().any(|it| it.is_exported && it.path == *path);
-            paths.retain(|path| path.len() > 1 && !is_passed_on(path));
-            File { imports, defined: source::definitions(code), paths }
-        };
-        Self(sources.map(|(place, code)| (place.clone(), file(code))).collect())
+impl<'a> Files<'a> {
+    pub fn new(sources: impl Iterator<Item = (&'a Place, &'a Code)>) -> Self {
+        Self(sources.map(|(place, code)| (place.clone(), code)).collect())
     }
 
     /// The circles of files, each in the order of the places.
@@ -36,7 +23,10 @@ impl Files {
         let mut graph = DiGraph::new();
         let nodes: BTreeMap<_, _> = self.0.keys().map(|place| (place, graph.add_node(place))).collect();
         for (place, file) in &self.0 {
-            let used = file.paths.iter().filter_map(|path| self.definer(&self.absolute(place, path)?, 0));
+            // What is only passed on is used by others, and a single word is no path.
+            let is_passed_on = |path: &Place| file.imports.iter().any(|it| it.is_exported && it.path == *path);
+            let paths = file.paths.iter().filter(|&path| path.len() > 1 && !is_passed_on(path));
+            let used = paths.filter_map(|path| self.definer(&self.absolute(place, path)?, 0));
             for other in used.filter(|other| *other != place) {
                 graph.update_edge(nodes[place], nodes[other], ());
             }
@@ -75,7 +65,7 @@ impl Files {
         const MOST_HOPS: usize = 8;
         let depth = (1..=path.len()).rev().find(|&depth| self.0.contains_key(&path[..depth]))?;
         let (place, file) = self.0.get_key_value(&path[..depth])?;
-        let Some(name) = path.get(depth).filter(|name| !file.defined.contains(*name) && hops < MOST_HOPS) else {
+        let Some(name) = path.get(depth).filter(|name| !file.definitions.contains(*name) && hops < MOST_HOPS) else {
             return Some(place);
         };
         let Some(import) = file.imports.iter().find(|import| import.name == *name) else { return Some(place) };

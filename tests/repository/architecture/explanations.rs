@@ -1,6 +1,6 @@
 //! In `scenario/explain`, diagnosis and wording meet only in the types of `facts`.
 
-use super::{source, sources};
+use super::{Code, sources};
 
 /// For each folder, the names that none of its paths may contain.
 const BANNED: [(&str, &[&str]); 3] = [
@@ -9,15 +9,11 @@ const BANNED: [(&str, &[&str]); 3] = [
     ("words", &["cause", "model", "run", "observe", "lead", "FaultReport", "Simulation", "SpanTrees", "History"]),
 ];
 
-fn banned_names(folder: &str, code: &str) -> Vec<String> {
+fn banned_names(folder: &str, code: &Code) -> Vec<String> {
     let banned = BANNED.iter().find(|(name, _)| *name == folder).map_or(&[][..], |(_, banned)| banned);
     // A single name is a variable.
-    source::paths(code)
-        .into_iter()
-        .filter(|path| path.len() > 1)
-        .flatten()
-        .filter(|part| banned.contains(&part.as_str()))
-        .collect()
+    let parts = code.paths.iter().filter(|path| path.len() > 1).flatten();
+    parts.filter(|part| banned.contains(&part.as_str())).cloned().collect()
 }
 
 #[test]
@@ -35,6 +31,7 @@ fn words_never_see_the_run_and_causes_build_no_sentence() {
 
 #[test]
 fn a_look_at_the_run_and_a_sentence_are_found() {
-    assert_eq!(banned_names("words", "use crate::scenario::explain::{cause::Explainer, facts::A};"), ["cause"]);
-    assert_eq!(banned_names("cause", "use crate::check::finding::{Finding, Text};"), ["Text"]);
+    let found = |folder, code| banned_names(folder, &Code::of_statements(code));
+    assert_eq!(found("words", "use crate::scenario::explain::{cause::Explainer, facts::A};"), ["cause"]);
+    assert_eq!(found("cause", "use crate::check::finding::{Finding, Text};"), ["Text"]);
 }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::{source, sources};
+use super::{Code, sources};
 
 const FOLDERS: [&str; 11] =
     ["reader", "model", "lint", "format", "settings", "run", "observe", "judge", "explain", "deep", "pipeline"];
 
 /// A source file: its path in the crate, such as `["scenario", "run", "active"]`, and its code.
-type File<'a> = (&'a [String], &'a str);
+type File<'a> = (&'a [String], &'a Code);
 
 fn rank(folder: &str) -> Option<usize> {
     FOLDERS.iter().position(|known| *known == folder)
@@ -37,11 +37,11 @@ fn later_methods<'a>(files: &[File<'a>], own_rank: usize) -> BTreeSet<String> {
     let is_later = |(place, _): &&File<'_>| folder(place).and_then(rank) > Some(own_rank);
     let (later, others): (Vec<&File<'a>>, Vec<&File<'a>>) = files.iter().partition(is_later);
     let visible = others.iter().filter(|(place, _)| folder(place).is_some());
-    let types: BTreeSet<_> = visible.flat_map(|(_, code)| source::types(code)).collect();
-    let defined: BTreeSet<_> = others.iter().flat_map(|(_, code)| source::definitions(code)).collect();
-    let blocks = later.iter().flat_map(|(_, code)| source::impl_blocks(code));
-    let methods = blocks.filter(|(owner, _)| types.contains(owner)).flat_map(|(_, block)| source::definitions(block));
-    methods.filter(|name| !defined.contains(name)).collect()
+    let types: BTreeSet<_> = visible.flat_map(|(_, code)| &code.definitions).collect();
+    let defined: BTreeSet<_> = others.iter().flat_map(|(_, code)| &code.definitions).collect();
+    let blocks = later.iter().flat_map(|(_, code)| &code.impls);
+    let methods = blocks.filter(|it| it.of_trait.is_none() && types.contains(&it.owner)).flat_map(|it| &it.methods);
+    methods.filter(|name| !defined.contains(name)).cloned().collect()
 }
 
 fn violations(files: &[File<'_>]) -> Vec<String> {
@@ -53,14 +53,14 @@ fn violations(files: &[File<'_>]) -> Vec<String> {
             found.insert(format!("{file}: add \"{folder}\" to FOLDERS and to docs/internals/architecture.md"));
             continue;
         };
-        for path in source::paths(code) {
-            match target(place, &path).map(|name| (name, rank(name))) {
+        for path in &code.paths {
+            match target(place, path).map(|name| (name, rank(name))) {
                 Some((name, None)) => found.insert(format!("{file} has to import {name} from its folder")),
                 Some((name, Some(rank))) if rank > own_rank => found.insert(format!("{file} uses {name}")),
                 _ => continue,
             };
         }
-        let called = methods[own_rank].iter().filter(|name| code.contains(&format!(".{name}(")));
+        let called = methods[own_rank].intersection(&code.called_methods);
         found.extend(called.map(|name| format!("{file} calls {name} of a later folder")));
     }
     found.into_iter().collect()
@@ -71,7 +71,7 @@ fn violations(files: &[File<'_>]) -> Vec<String> {
 fn the_folders_of_scenario_use_only_earlier_ones() {
     // Only the layers below can have defined a method that `scenario` calls.
     let reachable = sources().iter().filter(|source| super::layer(&source.place[0]) <= super::layer("scenario"));
-    let files: Vec<_> = reachable.map(|source| (source.place.as_slice(), source.code.as_str())).collect();
+    let files: Vec<_> = reachable.map(|source| (source.place.as_slice(), &source.code)).collect();
     let wrong = violations(&files);
     assert!(wrong.is_empty(), "the order is {FOLDERS:?}:\n{}", wrong.join("\n"));
     let found: BTreeSet<_> = files.iter().filter_map(|(place, _)| folder(place)).collect();
@@ -83,12 +83,13 @@ fn uses_against_the_order_are_found() {
     let check = |place: &str, code: &str, expected: &[&str]| {
         let files = [
             ("scenario/model/scenario", "struct Scenario;"),
-            ("scenario/judge/lost", "\nimpl Scenario { fn lost(&self) {} fn now(&self) {} }"),
+            ("scenario/judge/lost", "impl Scenario { fn lost(&self) {} fn now(&self) {} }"),
             ("host/simulation", "fn now() {}"),
             (place, code),
         ];
         let places = files.map(|(place, _)| place.split('/').map(str::to_owned).collect::<Vec<_>>());
-        let files: Vec<_> = places.iter().zip(files).map(|(place, (_, code))| (place.as_slice(), code)).collect();
+        let codes = files.map(|(_, code)| Code::of_statements(code));
+        let files: Vec<_> = places.iter().map(Vec::as_slice).zip(&codes).collect();
         assert_eq!(violations(&files), expected, "{code}");
     };
     check("scenario/run/a", "use crate::scenario::{model::A, run::B}; use super::c; simulation.now()", &[]);

@@ -1,13 +1,12 @@
 //! The settings of services and calls, as far as weaknesses depend on them.
 
-use crate::settings::WholeNumber;
+use crate::settings::{IndexedSetting, Part, Role, WholeNumber};
 use partita_call::Guard;
 use partita_kernel::Span;
 
 use crate::explain::facts::names::Owner;
 use crate::explain::facts::weaknesses::Hop;
 use crate::model::scenario::Scenario;
-use crate::settings::{IndexedSetting, Part, Role};
 
 pub(super) struct Design<'a> {
     scenario: &'a Scenario,
