@@ -143,6 +143,15 @@ fn public_drafts_get_their_usual_repairs_and_decisions() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn more_replicas_are_not_offered_against_one_that_answers_with_errors() {
+    // Round robin would still give it one request in five.
+    let folder = folder_with("round-robin", &draft("round-robin"));
+    let report = folder.document("weaknesses draft.json --repair out.json --avoid least_request", 1);
+    assert!(!report["decisions"].to_string().contains("/replicas"), "{}", report["decisions"]);
+}
+
+#[test]
 fn an_ejected_healthy_replica_and_a_late_acknowledgement_are_named() {
     let mut file = json!({
         "version": 1, "title": "The healthy replica is ejected first", "duration": "10s",

@@ -7,7 +7,7 @@ use partita_scenario::Scenario;
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::differences;
 use crate::remedies::redesign::Redesign;
-use crate::weaknesses::{Review, WeaknessId, WeaknessSearch};
+use crate::weaknesses::{Review, Weakness, WeaknessSearch};
 
 use super::bench::{Bench, DesignRepair, RepairProgress, RepairStage};
 use super::outcome::{Choice, Decision, OpenFinding, RepairedDesign};
@@ -16,6 +16,7 @@ use super::precautions;
 use super::pricing::{prices, repairs};
 use super::rounds::{Rounds, Terms};
 use super::variant::{Step, Variant};
+use super::witness::Test;
 
 /// No further measure is tried after the events of this many first reviews, and this many more.
 const REVIEWS_IN_BUDGET: u64 = 20;
@@ -45,7 +46,7 @@ impl DesignRepair<'_> {
 
         result.open.clear();
         for finding in best.review.open_findings() {
-            add_leftover(&rounds.planner, &best.variant, &finding.id, &mut result);
+            add_leftover(&rounds.planner, &best.variant, finding, &mut result);
         }
 
         let prices = prices(&bench, &best.variant);
@@ -96,11 +97,14 @@ fn warnings(scenario: &Scenario) -> Vec<(String, Option<String>)> {
 }
 
 /// Lists a weakness of the repaired design as a decision, or else as open.
-fn add_leftover(planner: &Planner<'_>, variant: &Variant, id: &WeaknessId, result: &mut RepairedDesign) {
+fn add_leftover(planner: &Planner<'_>, variant: &Variant, finding: &Weakness, result: &mut RepairedDesign) {
+    let id = &finding.id;
     let targets = planner.targets.iter().filter(|target| target.id == *id && target.is_confirmed);
     let target = targets.max_by_key(|target| target.state != State::Repaired);
 
-    let Some(choice) = target.and_then(|target| choice(planner, variant, target)) else {
+    // The target may be from the review of a rejected variant, and have a milder fault than the finding that is reported.
+    let test = Test::of_finding(finding, variant, planner.bench.job.registry);
+    let Some(choice) = target.zip(test).and_then(|(target, test)| choice(planner, variant, target, &test)) else {
         let attempts = target.map(|target| target.attempts.clone()).unwrap_or_default();
         let obvious = planner.bench.extended(variant, &attempts.obvious).changes_beyond(variant);
         result.open.push(OpenFinding { id: id.clone(), obvious, tried: attempts.tried });
@@ -113,7 +117,7 @@ fn add_leftover(planner: &Planner<'_>, variant: &Variant, id: &WeaknessId, resul
     }
 }
 
-fn choice(planner: &Planner<'_>, variant: &Variant, target: &Target) -> Option<Choice> {
+fn choice(planner: &Planner<'_>, variant: &Variant, target: &Target, test: &Test) -> Option<Choice> {
     let bench = planner.bench;
     let redesign = target.attempts.redesign.clone();
     if !matches!(redesign, None | Some(Redesign::DeadLetterQueue(_) | Redesign::DirectWrites(_))) {
@@ -131,15 +135,12 @@ fn choice(planner: &Planner<'_>, variant: &Variant, target: &Target) -> Option<C
     let mut choices = Vec::new();
     for (steps, known) in offers.chain(trade_offs) {
         let mut changed = bench.extended(variant, &steps);
-        if changed.key == variant.key || !bench.passes(&target.test, &changed) {
+        if changed.key == variant.key || !bench.passes(test, &changed) {
             continue;
         }
         for step in changed.steps_beyond(variant).iter().rev() {
             let fewer = bench.without(&changed, step);
-            if fewer.key != variant.key
-                && bench.passes(&target.test, &fewer)
-                && !step.measure.technique.adds_capacity()
-            {
+            if fewer.key != variant.key && bench.passes(test, &fewer) && !step.measure.technique.adds_capacity() {
                 changed = fewer;
             }
         }
