@@ -88,7 +88,7 @@ pub(super) fn file_names(plot: &str) -> [String; 2] {
 
 /// Returns a message if no run has one of these figures.
 pub(super) fn unknown_figure(columns: &[String], rows: &Rows) -> Option<String> {
-    let known = figure_columns(rows.iter());
+    let known = std::cell::LazyCell::new(|| figure_columns(rows.iter()));
     let sentences = columns.iter().filter(|column| !known.contains(column)).map(|unknown| {
         let longer = known.iter().map(String::as_str).find(|name| name.ends_with(&format!("_{unknown}")));
         let advice = longer

@@ -384,6 +384,9 @@ pub(super) fn report(
             output.say(&(sweep_text(subject, &points, header.only_measures, &header.plotted) + &coverage + &shrunk));
         }
     }
+    if let Some(says) = drawn::unknown_figure(&header.plotted, rows) {
+        output.hint(&format!("warning: {says}"));
+    }
     many::warn_of_omissions(rows.iter(), |point| (header.scenario.clone(), header.changes_at(point)), output);
     many::warn_of_starvation(rows, output);
 }

@@ -89,9 +89,6 @@ impl FinishedSweep<'_> {
         };
         let mut header = self.header.clone();
         header.plot_too(&earlier);
-        if let Some(says) = drawn::unknown_figure(&header.plotted, rows) {
-            output.hint(&format!("warning: {says}"));
-        }
         let points = tables::summaries(&header, rows, confidence);
         let is_finished = true;
         let scenario = resolved::first(folder, points.len());
