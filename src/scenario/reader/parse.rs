@@ -252,13 +252,10 @@ impl Parser<'_> {
             }
         }
 
-        // All other escapes have been checked.
+        // Each escape has been checked by itself.
         self.take();
-        serde_json::from_str(&self.text[open..self.at]).map_err(|_| {
-            let says =
-                "`\\u` must be followed by four hexadecimal digits, and half of a surrogate pair by its other half";
-            SyntaxError::new(open..self.at, says)
-        })
+        serde_json::from_str(&self.text[open..self.at])
+            .map_err(|_| SyntaxError::new(open..self.at, "an escape in this string is half of a surrogate pair"))
     }
 
     /// Skips a backslash and the character after it.
@@ -269,10 +266,13 @@ impl Parser<'_> {
         };
 
         self.at += escaped.len_utf8();
-        if !"\"\\/bfnrtu".contains(escaped) {
-            return Err(SyntaxError::new(start..self.at, format!("`\\{}` is not an escape", escaped.escape_debug())));
-        }
-        Ok(())
+        let digits = self.text[self.at..].bytes().take(4).filter(u8::is_ascii_hexdigit);
+        let says = match escaped {
+            'u' if digits.count() < 4 => "`\\u` must be followed by four hexadecimal digits".to_owned(),
+            '"' | '\\' | '/' | 'b' | 'f' | 'n' | 'r' | 't' | 'u' => return Ok(()),
+            _ => format!("`\\{}` is not an escape", escaped.escape_debug()),
+        };
+        Err(SyntaxError::new(start..self.at, says).label("a backslash itself is written as `\\\\`"))
     }
 
     fn unexpected(&self, wanted: &str) -> SyntaxError {

@@ -49,10 +49,10 @@ fn syntax_errors_say_what_and_where() {
     check("\"\\x\"", 1..3, "`\\x` is not an escape");
     check("\"\\é\"", 1..4, "`\\é` is not an escape");
     check("\"\\", 1..2, "the file ends inside this escape");
-
-    let says = "`\\u` must be followed by four hexadecimal digits, and half of a surrogate pair by its other half";
-    for text in [r#""\u12G4""#, r#""\u12""#, r#""\ud800""#, r#""\udc00""#, r#""\ud800\u0041""#] {
-        check(text, 0..text.len(), says);
+    check("\"\\u12G4\"", 1..3, "`\\u` must be followed by four hexadecimal digits");
+    check("\"\\u12\"", 1..3, "`\\u` must be followed by four hexadecimal digits");
+    for text in [r#""\ud800""#, r#""\udc00""#, r#""\ud800\u0041""#] {
+        check(text, 0..text.len(), "an escape in this string is half of a surrogate pair");
     }
 }
 
