@@ -87,11 +87,7 @@ fn a_plotted_figure_is_printed_and_each_axis_title_is_written_once() {
     // The figure stands at both points, and no other one does.
     assert_eq!(printed.lines().filter(|line| line.trim_start().starts_with("operations ")).count(), 2, "{printed}");
     assert!(!printed.contains("latency_p50_ns"), "{printed}");
-    folder.check(
-        r#"sweep small.json --seeds 0..1 --set /sweep={"plot":["operation"]}"#,
-        0,
-        "run",
-        "mean operations?",
-    );
+    let misspelt = r#"sweep small.json --seeds 0..1 --set /sweep={"plot":["operation"]}"#;
+    folder.check(misspelt, 0, "run", "did you mean operations?");
     assert_eq!(folder.read("d/plots/holding.vl.json").matches("runs that hold (%)").count(), 1);
 }
