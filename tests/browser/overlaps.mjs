@@ -37,7 +37,9 @@ async function findOverlaps(selector) {
         const tag = element.closest('svg .tag');
         const range = document.createRange();
         range.selectNodeContents(node);
-        for (const { left, right, top, bottom, height } of (tag?.querySelector('rect') ?? range).getClientRects()) {
+        // Firefox misplaces a range within a line that is condensed.
+        const shape = tag?.querySelector('rect') ?? element.closest('text[textLength]') ?? range;
+        for (const { left, right, top, bottom, height } of shape.getClientRects()) {
             const blank = tag ? 1 : height / 5;
             const box = visiblePart(element, { left, right, top: top + blank, bottom: bottom - blank });
             boxes.push({ ...box, owner: tag ?? element.closest('text') ?? node, says: node.data.trim() });
