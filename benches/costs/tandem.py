@@ -1,10 +1,7 @@
-"""The system of benches/calls/tandem.json in SimPy. Its argument is the number of requests. It prints the seconds that the run took,
-the peak memory in megabytes (on Linux), and the mean latency in seconds."""
+"""The system of benches/calls/tandem.json in SimPy, for benches/large.py. Its argument is the number of requests."""
 
 import random
-import resource
 import sys
-import time
 from collections.abc import Iterator
 
 import simpy
@@ -39,7 +36,10 @@ def simulate(requests: int) -> list[float]:
 
 
 if __name__ == "__main__":
-    began = time.perf_counter()
     found = simulate(int(sys.argv[1]))
-    seconds = time.perf_counter() - began
-    print(seconds, resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1000, sum(found) / len(found))
+    mean_latency = sum(found) / len(found)
+    expected = sum(1 / (1 / work - RATE) for work in MEAN_WORK)
+    if abs(mean_latency / expected - 1) >= 0.1:
+        # The exit code 1 would count as a verdict.
+        print(f"a mean latency of {mean_latency} s is that of another system", file=sys.stderr)
+        sys.exit(2)
