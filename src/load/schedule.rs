@@ -38,6 +38,17 @@ impl ArrivalSchedule {
         }
     }
 
+    /// Returns the instant from which no operation arrives any more, or `None` if the load goes on for ever.
+    pub fn end(&self) -> Option<Time> {
+        match self {
+            Self::Rates(RateSchedule(segments)) => {
+                let idle = segments.iter().rev().take_while(|segment| segment.rate == 0.0 && segment.slope == 0.0);
+                idle.last().map(|segment| segment.start)
+            }
+            Self::Log(log) => (!log.repeats && log.steady_rate.is_none()).then(|| Time::ZERO + log.length),
+        }
+    }
+
     pub const fn rates(&self) -> Option<&RateSchedule> {
         if let Self::Rates(rates) = self { Some(rates) } else { None }
     }

@@ -152,6 +152,26 @@ fn busy_names_a_replica_above_the_limit_and_each_judges_it() {
     assert_eq!(judge(json!({ "at_most": "50%", "each": false })), mean);
 }
 
+/// Ten requests of 80 ms arrive in the first second, which is 80% of it and 16% of five seconds.
+#[test]
+fn an_idle_end_does_not_dilute_busy_into_a_pass() {
+    let log = json!({ "log": { "times": "0 100 200 300 400 500 600 700 800 900", "unit": "ms" } });
+    let rates = json!([{ "at": "0s", "rate": "10/s" }, { "at": "1s", "rate": "0/s" }]);
+    let cases = [("10%", None), ("50%", Some(Verdict::Inconclusive)), ("85%", Some(Verdict::Holds))];
+
+    for arrivals in [log, json!({ "schedule": { "rates": rates, "spacing": "constant" } })] {
+        for ((at_most, expected), each) in cases.into_iter().flat_map(|case| [(case, false), (case, true)]) {
+            let parts = json!({
+                "duration": "5s", "clients": { "arrivals": arrivals },
+                "hypothesis": { "always": [{ "busy": { "at_most": at_most, "each": each } }] },
+            });
+            let run = run(&json!({ "api": handler(&json!({ "work": "80ms" })) }), &parts);
+            let finding = &check(&run, "busy").finding;
+            assert_eq!((!finding.is_refuted()).then_some(finding.verdict), expected, "{finding:?}");
+        }
+    }
+}
+
 #[test]
 fn a_message_whose_delivery_was_lost_waits_before_its_poll_times_out() {
     let services = json!({

@@ -75,6 +75,7 @@ pub enum Reason {
     LaterDeadLetter,
     LaterAbandoned,
     StaleCopy,
+    IdleEnd,
 }
 
 enum Side {
@@ -133,6 +134,7 @@ impl Reason {
             Self::LaterDeadLetter => ("later_dead_letter", Side::Undecided),
             Self::LaterAbandoned => ("later_abandoned", Side::Undecided),
             Self::StaleCopy => ("stale_copy", Side::Undecided),
+            Self::IdleEnd => ("idle_end", Side::Undecided),
         }
     }
 
@@ -161,6 +163,7 @@ impl Reason {
             }
             Self::NoAnswer => "A longer `settle` gives late answers time to arrive.",
             Self::StaleCopy => "A `duration` well above the limit decides it.",
+            Self::IdleEnd => "Shorten `duration` to that time. The run then still waits for open work.",
             Self::Expired => "Keep the messages for longer, or judge `lost_writes`.",
             Self::KindOfObject => "Use each key for one kind of object, and `counter_bounds` for counters.",
             Self::OutdatedByClock => "The expectation `stale_reads` shows whether clients notice.",

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::ops::Range;
 
 use partita_check::finding::{Finding, Omission, Reason, Text, text};
-use partita_check::{Expectation, Strain, Verdict, by_number};
+use partita_check::{Expectation, Interval, Strain, Verdict, by_number};
 use partita_host::ReplicaLoad;
 use partita_kernel::{Span, Time};
 
@@ -26,8 +26,10 @@ pub(crate) fn judge_load(
     let strain = load.strain(expectation, named);
     let finding = Finding::of_strain(expectation, clause.phase, strain.as_ref());
     let finding = match expectation {
-        Expectation::Busy { .. } if clause.what.is_per_replica => busiest_replica(finding, &load, named, judge),
-        Expectation::Busy { .. } => with_busy_replicas(finding, &load, named, judge),
+        Expectation::Busy { .. } => {
+            let by_replica = if clause.what.is_per_replica { busiest_replica } else { with_busy_replicas };
+            by_replica(finding, &load, named, judge).omitting(idle_end(load, (expectation, clause), named))
+        }
         Expectation::Hits { .. } => with_absent_reads(finding, &load, named, judge),
         Expectation::Waited { .. } | Expectation::Waiting { .. } => {
             with_waits_of_messages(finding, (&load, expectation), named, judge)
@@ -42,6 +44,23 @@ pub(crate) fn judge_load(
         None => Some(Lead::Strain(expectation.clone(), named)),
     };
     (finding, lead)
+}
+
+/// Returns a doubt if `busy` is refuted until the clients stop sending, as when a log of ten minutes runs for an hour.
+fn idle_end(load: LoadWindow<'_>, check: (&Expectation, &Clause), named: Option<Named>) -> Option<Omission> {
+    let end = load.run.scenario.end_of_arrivals();
+    if load.time_of_arrivals().last()?.end <= end {
+        return None;
+    }
+
+    let begun = load.intervals.iter().filter(|interval| interval.start < end);
+    let intervals: Vec<_> = begun.map(|it| Interval { start: it.start, end: it.end.min(end) }).collect();
+    let mut under_load = load.until_end_of_load();
+    under_load.intervals = &intervals;
+
+    let (finding, _) = judge_load(under_load, check, named);
+    let words = text!("the idle time after the last arrival; until {} the share is {}", end, &finding.observed);
+    finding.is_refuted().then_some(Omission { reason: Reason::IdleEnd, count: 1, words, could_change_verdict: true })
 }
 
 /// Returns the loads of the replicas that ran, the busiest first.

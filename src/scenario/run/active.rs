@@ -581,7 +581,7 @@ fn plan_end_of_warm_up(scenario: &Scenario, simulation: &mut Simulation) {
 
 fn plan_end_of_load(scenario: &Scenario, simulation: &mut Simulation) {
     let end = Time::ZERO + scenario.duration;
-    plan_periods(scenario, &[end, end + Span::from_nanos(1)], simulation);
+    plan_periods(scenario, &[scenario.end_of_arrivals(), end, end + Span::from_nanos(1)], simulation);
     simulation.note_last_work_from(end);
     simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
 }
