@@ -96,7 +96,7 @@ pub struct FoundFailure {
 }
 
 /// Why a scenario cannot be explored.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum ExploreError {
     /// The scenario cannot be run.
     Run(RunError),
@@ -311,5 +311,3 @@ impl fmt::Display for ExploreError {
         }
     }
 }
-
-impl std::error::Error for ExploreError {}

@@ -7,37 +7,14 @@ use partita_explore::needed_faults::{FaultSearch, RepeatLimit};
 use partita_report::{Audience, details, document, needed_sentences, outcome};
 use serde_json::{Value as Json, json};
 
-use crate::support::{self, Folder, on_one_line};
+use crate::support::{self, Folder, Fragile, on_one_line};
 
 const AUDIENCE: Audience<'_> =
     Audience { program: "partita", scenario: "a", width: 100, colour: false, options: &[] };
 
-/// A service that panics when it starts for the second time.
-#[derive(Clone)]
-struct Fragile {
-    earlier_starts: u64,
-}
-
-impl Node for Fragile {
-    type Message = std::convert::Infallible;
-    type Timer = ();
-
-    fn start(&mut self, cx: &mut Context<'_, Self>) {
-        assert!(self.earlier_starts == 0, "restarted");
-        cx.ready();
-    }
-}
-
-impl Protocol for Fragile {
-    type Node = Self;
-
-    fn node(&self, birth: Birth) -> Self {
-        Self { earlier_starts: birth.incarnation }
-    }
-}
-
 fn registry() -> Registry {
-    Registry::standard().with("fragile", "Panics at a restart.", 1..=1, |_| Some(Fragile { earlier_starts: 0 }))
+    const FRAGILE: Fragile = Fragile { checks: false, resumes: true, survives: true, is_restarted: false };
+    Registry::standard().with("fragile", "Panics at a restart.", 1..=1, |_| Some(FRAGILE))
 }
 
 /// 100 reads in 10 s. Each second of an outage of `db` costs ten of them.

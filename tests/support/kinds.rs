@@ -1,7 +1,6 @@
-//! Turns a node into a kind of service.
+//! Small kinds of service for tests.
 
-use partita::host::{Birth, Node};
-use partita::store::Protocol;
+use partita::prelude::*;
 
 /// A kind that declares nothing. Every start and restart of a replica gets a copy of this node.
 pub struct CopiesOf<N>(pub N);
@@ -21,4 +20,42 @@ pub struct Silent;
 impl Node for Silent {
     type Message = std::convert::Infallible;
     type Timer = ();
+}
+
+/// A node with two bugs after a restart: it panics unless it `checks`, and answers nothing unless it `resumes`.
+#[derive(Clone)]
+pub struct Fragile {
+    pub checks: bool,
+    pub resumes: bool,
+    /// Switching this off would spare it all restarts.
+    pub survives: bool,
+    pub is_restarted: bool,
+}
+
+impl Node for Fragile {
+    type Message = std::convert::Infallible;
+    type Timer = ();
+
+    fn start(&mut self, cx: &mut Context<'_, Self>) {
+        assert!(self.checks || !self.is_restarted, "an unchecked log");
+        cx.ready();
+    }
+
+    fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+        if self.resumes || !self.is_restarted {
+            cx.reply(id, Reply::Ok(Value::Nil));
+        }
+    }
+}
+
+impl Protocol for Fragile {
+    type Node = Self;
+
+    fn node(&self, birth: Birth) -> Self {
+        Self { is_restarted: birth.incarnation > 0, ..*self }
+    }
+
+    fn tolerates(&self) -> Tolerance {
+        Tolerance::asynchronous(if self.survives { Crashes::All } else { Crashes::None })
+    }
 }

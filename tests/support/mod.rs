@@ -17,7 +17,7 @@ pub mod time_limit;
 pub use files::{files_below, files_with_extension, relative_name, root, scratch, text_of};
 pub use generated::assert_current;
 pub use json::{extended, json_of, scratch_json};
-pub use kinds::{CopiesOf, Silent};
+pub use kinds::{CopiesOf, Fragile, Silent};
 pub use parallel::in_parallel;
 pub use program::{
     APOSTROPHE, ENDLESS, Folder, Printed, REFUTED, SMALL, end_of, listed_commands, run_in_process, slashed,

@@ -3,7 +3,6 @@
 //! Choosing a replica, trying another and retrying are the caller's business (`partita::call`).
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::sync::Arc;
 
 use partita_kernel::{EventId, Table, Time};
@@ -61,14 +60,17 @@ impl RequestId {
 }
 
 /// Why a call has no reply.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum CallError {
     /// No process was listening: the request certainly had no effect.
+    #[error("the connection was refused")]
     Refused,
     /// The process died after it had received the request: it may have had an effect.
+    #[error("the connection was reset")]
     Reset,
     /// No answer came in time: the request may have had an effect, or may still have one.
+    #[error("no answer in time")]
     Timeout,
 }
 
@@ -87,16 +89,6 @@ impl CallError {
             Self::Reset => "reset",
             Self::Timeout => "timeout",
         }
-    }
-}
-
-impl fmt::Display for CallError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Refused => "the connection was refused",
-            Self::Reset => "the connection was reset",
-            Self::Timeout => "no answer in time",
-        })
     }
 }
 

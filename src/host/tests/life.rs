@@ -284,24 +284,25 @@ fn a_client_that_crashes_knows_nothing_of_its_calls() {
     assert_eq!(tally.to_string(), "1 request, 2 processes");
 }
 
+const SYNCS_ONE_OF_TWO_WRITES: Play = |_, heard, cx| match heard {
+    Heard::Start => {
+        cx.ready();
+        cx.disk(DiskOperation::Read { file: "log".into(), offset: 0, length: 9 });
+    }
+    Heard::Disk(Ok(DiskOutput::Data(data))) => cx.note(&String::from_utf8_lossy(data)),
+    Heard::Disk(Err(_)) => {
+        cx.disk(DiskOperation::Append { file: "log".into(), data: b"synced".to_vec() });
+        cx.disk(DiskOperation::Sync { file: "log".into() });
+        cx.disk(DiskOperation::Append { file: "log".into(), data: b"cache".to_vec() });
+    }
+    _ => {}
+};
+
 /// In either order of crashes, a power loss drops the page cache and silences the host, even if the process had already died.
 #[test]
 fn overlapping_crashes_each_do_what_they_would_alone() {
-    let play: Play = |_, heard, cx| match heard {
-        Heard::Start => {
-            cx.ready();
-            cx.disk(DiskOperation::Read { file: "log".into(), offset: 0, length: 9 });
-        }
-        Heard::Disk(Ok(DiskOutput::Data(data))) => cx.note(&String::from_utf8_lossy(data)),
-        Heard::Disk(Err(_)) => {
-            cx.disk(DiskOperation::Append { file: "log".into(), data: b"synced".to_vec() });
-            cx.disk(DiskOperation::Sync { file: "log".into() });
-            cx.disk(DiskOperation::Append { file: "log".into(), data: b"cache".to_vec() });
-        }
-        _ => {}
-    };
     let check = |second: CrashSettings, notes: &[&str], answers: &[&str], touched: u64| {
-        let mut simulation = stage(1, play);
+        let mut simulation = stage(1, SYNCS_ONE_OF_TWO_WRITES);
         let panics = CrashSettings { silent: false, keeps: CrashKeeps::Everything };
         let deeds: [Deed<'_>; 6] = [
             (10, &|s| s.crash(FIRST, N0, panics)),
@@ -328,22 +329,10 @@ fn overlapping_crashes_each_do_what_they_would_alone() {
 
 #[test]
 fn unsynced_writes_die_with_the_machine_and_synced_ones_stay() {
-    let play: Play = |_, heard, cx| match heard {
-        Heard::Start => {
-            cx.disk(DiskOperation::Read { file: "log".into(), offset: 0, length: 9 });
-        }
-        Heard::Disk(Ok(DiskOutput::Data(data))) => cx.note(&String::from_utf8_lossy(data)),
-        Heard::Disk(Err(_)) => {
-            cx.disk(DiskOperation::Append { file: "log".into(), data: b"synced".to_vec() });
-            cx.disk(DiskOperation::Sync { file: "log".into() });
-            cx.disk(DiskOperation::Append { file: "log".into(), data: b"lost".to_vec() });
-        }
-        _ => {}
-    };
-    let mut simulation = stage(1, play);
+    let mut simulation = stage(1, SYNCS_ONE_OF_TWO_WRITES);
     run(&mut simulation, &[(50, &|s| s.crash(FIRST, N0, LOSES_POWER)), (60, &|s| s.restart(FIRST, N0))]);
     let notes = story(&simulation, 0, &[Tag::Note]);
-    assert_eq!(notes, ["50ms note the crash lost 1 unsynced writes (4 bytes)", "60.1ms note synced"]);
+    assert_eq!(notes, ["50ms note the crash lost 1 unsynced writes (5 bytes)", "60.1ms note synced"]);
 }
 
 #[test]

@@ -5,45 +5,7 @@ use partita::scenario::input::boolean;
 use serde_json::{Value as Json, json};
 
 use super::first_remedy;
-use crate::support::{Folder, run_in_process};
-
-/// A node with two bugs after a restart: it panics unless it `checks`, and answers nothing unless it `resumes`.
-#[derive(Clone)]
-struct Fragile {
-    checks: bool,
-    resumes: bool,
-    /// Switching this off would spare it all restarts.
-    survives: bool,
-    is_restarted: bool,
-}
-
-impl Node for Fragile {
-    type Message = std::convert::Infallible;
-    type Timer = ();
-
-    fn start(&mut self, cx: &mut Context<'_, Self>) {
-        assert!(self.checks || !self.is_restarted, "an unchecked log");
-        cx.ready();
-    }
-
-    fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
-        if self.resumes || !self.is_restarted {
-            cx.reply(id, Reply::Ok(Value::Nil));
-        }
-    }
-}
-
-impl Protocol for Fragile {
-    type Node = Self;
-
-    fn node(&self, birth: Birth) -> Self {
-        Self { is_restarted: birth.incarnation > 0, ..*self }
-    }
-
-    fn tolerates(&self) -> Tolerance {
-        Tolerance::asynchronous(if self.survives { Crashes::All } else { Crashes::None })
-    }
-}
+use crate::support::{Folder, Fragile, run_in_process};
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use serde_json::{Map, Value, json};
 
 use super::outline::{Deferred, Domain, Outline};
-use super::scalars::{NAME_PATTERN, name, name_flaw};
+use super::scalars::{NAME_PATTERN, name_described_as, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
 use super::short_forms::{ShortForm, quoted_value};
 use crate::reader::problem::{Problem, quoted};
@@ -410,34 +410,11 @@ impl<T: 'static, B: Fn() -> Shape<T> + Send + Sync> Form<T> for Definition<T, B>
 /// The name of a service of the same scenario. An unknown name is reported at its position.
 #[must_use]
 pub fn service_name() -> Shape<String> {
-    Shape::new(ServiceName(name()))
-}
-
-struct ServiceName(Shape<String>);
-
-impl Form<String> for ServiceName {
-    fn read(&self, input: Input<'_>) -> Option<Reading<String>> {
-        let Input { tree, place, problems } = input;
-        let reading = self.0.0.read(Input { tree, place: place.clone(), problems: &mut *problems })?;
+    name_described_as(|| "the name of a service".into()).wrapped(|shape, Input { tree, place, problems }| {
+        let reading = shape.0.read(Input { tree, place: place.clone(), problems: &mut *problems })?;
         problems.mention_service(&place, &reading.value);
         Some(reading)
-    }
-
-    fn describe(&self, definitions: &mut Definitions) -> Value {
-        self.0.0.describe(definitions)
-    }
-
-    fn outline(&self) -> Outline {
-        self.0.0.outline()
-    }
-
-    fn types(&self) -> Types {
-        self.0.0.types()
-    }
-
-    fn expects(&self) -> String {
-        "the name of a service".into()
-    }
+    })
 }
 
 /// Wraps a shape so that it also warns about values that are valid but probably unintended. Each warning has a

@@ -138,6 +138,10 @@ pub(crate) fn name_flaw(text: &str) -> Option<&'static str> {
 /// A name: `[a-z][a-z0-9_-]*`.
 #[must_use]
 pub fn name() -> Shape<String> {
+    name_described_as(|| "a name such as \"store-1\"".into())
+}
+
+pub(super) fn name_described_as(expects: fn() -> String) -> Shape<String> {
     Shape::new(Scalar {
         types: Types::TEXT,
         value: |node| match node {
@@ -149,7 +153,7 @@ pub fn name() -> Shape<String> {
         },
         schema: || json!({ "title": "name", "type": "string", "pattern": NAME_PATTERN }),
         domain: || Domain::Opaque,
-        expects: || "a name such as \"store-1\"".into(),
+        expects,
     })
 }
 

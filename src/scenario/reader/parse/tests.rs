@@ -175,19 +175,11 @@ proptest! {
     }
 
     #[test]
-    fn short_texts_of_json_characters_are_judged_as_serde_json_judges_them(
-        text in "[-+.,:\\[\\]{}\"\\\\/ \n01e9Eutrlfasn]{0,12}",
+    fn short_texts_numbers_and_escapes_are_judged_as_serde_json_judges_them(
+        short in "[-+.,:\\[\\]{}\"\\\\/ \n01e9Eutrlfasn]{0,12}",
+        number in "-?[0-9]{0,4}(\\.[0-9]{0,3})?([eE][-+]?[0-9]{0,3})?",
+        escapes in "\"(\\\\u[dD][89abCD0][0-9a-f]{2}|\\\\[\"\\\\/bfnrtu]|a){0,4}\"",
     ) {
-        agrees_with_serde_json(&text);
-    }
-
-    #[test]
-    fn numbers_are_judged_as_serde_json_judges_them(text in "-?[0-9]{0,4}(\\.[0-9]{0,3})?([eE][-+]?[0-9]{0,3})?") {
-        agrees_with_serde_json(&text);
-    }
-
-    #[test]
-    fn escapes_are_judged_as_serde_json_judges_them(text in "\"(\\\\u[dD][89abCD0][0-9a-f]{2}|\\\\[\"\\\\/bfnrtu]|a){0,4}\"") {
-        agrees_with_serde_json(&text);
+        [short, number, escapes].iter().for_each(|text| agrees_with_serde_json(text));
     }
 }
