@@ -12,7 +12,6 @@
 //! scenario.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use partita_host::panic_message;
@@ -99,8 +98,10 @@ pub struct FoundFailure {
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum ExploreError {
     /// The scenario cannot be run.
+    #[error("{}{}", if matches!(.0, RunError::NotCloneable(_)) { "" } else { "this scenario cannot run: " }, .0)]
     Run(RunError),
     /// A fault cannot be moved to another time, for the given reason.
+    #[error("{0}")]
     Fault(String),
 }
 
@@ -299,15 +300,5 @@ impl ExhaustiveSearch<'_, '_> {
     fn level(&mut self) -> &mut DeviationLevel {
         let last = self.found.levels.len() - 1;
         &mut self.found.levels[last]
-    }
-}
-
-impl fmt::Display for ExploreError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Run(error @ RunError::NotCloneable(_)) => error.fmt(f),
-            Self::Run(error) => write!(f, "this scenario cannot run: {error}"),
-            Self::Fault(says) => f.write_str(says),
-        }
     }
 }

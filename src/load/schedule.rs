@@ -38,14 +38,17 @@ impl ArrivalSchedule {
         }
     }
 
-    /// Returns the instant from which no operation arrives any more, or `None` if the load goes on for ever.
-    pub fn end(&self) -> Option<Time> {
+    /// Returns the instant from which no operation arrives until `limit`, or `None` if the load lasts that long.
+    pub fn end_before(&self, limit: Time) -> Option<Time> {
         match self {
             Self::Rates(RateSchedule(segments)) => {
-                let idle = segments.iter().rev().take_while(|segment| segment.rate == 0.0 && segment.slope == 0.0);
-                idle.last().map(|segment| segment.start)
+                let begun = segments.iter().rev().filter(|segment| segment.start < limit);
+                begun.take_while(|it| it.rate == 0.0 && it.slope == 0.0).last().map(|segment| segment.start)
             }
-            Self::Log(log) => (!log.repeats && log.steady_rate.is_none()).then(|| Time::ZERO + log.length),
+            Self::Log(log) => {
+                let end = Time::ZERO + log.length;
+                (end < limit && !log.repeats && log.steady_rate.is_none()).then_some(end)
+            }
         }
     }
 

@@ -6,7 +6,7 @@ use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, of_service, run, scenario, script};
-use crate::support::assert_says;
+use crate::support::{self, assert_says};
 
 fn waits(run: &Run) -> [Quantity; 3] {
     ["most_waiting", "waited", "total_waiting_time"].map(|name| figure(run, name, &of_service("api")).expect(name))
@@ -152,20 +152,22 @@ fn busy_names_a_replica_above_the_limit_and_each_judges_it() {
     assert_eq!(judge(json!({ "at_most": "50%", "each": false })), mean);
 }
 
-/// Ten requests of 80 ms arrive in the first second, which is 80% of it and 16% of five seconds.
+/// Ten requests of 80 ms arrive in the first second, which is 80% of it and 16% of five seconds. `monitor` goes on, but calls `db`.
 #[test]
 fn an_idle_end_does_not_dilute_busy_into_a_pass() {
     let log = json!({ "log": { "times": "0 100 200 300 400 500 600 700 800 900", "unit": "ms" } });
-    let rates = json!([{ "at": "0s", "rate": "10/s" }, { "at": "1s", "rate": "0/s" }]);
+    let rates = [("0s", "10/s"), ("1s", "0/s"), ("6s", "10/s")].map(|(at, rate)| json!({ "at": at, "rate": rate }));
+    let client = |calls, arrivals| json!({ "calls": calls, "arrivals": arrivals, "operations": { "read": 1 } });
     let cases = [("10%", None), ("50%", Some(Verdict::Inconclusive)), ("85%", Some(Verdict::Holds))];
 
     for arrivals in [log, json!({ "schedule": { "rates": rates, "spacing": "constant" } })] {
         for ((at_most, expected), each) in cases.into_iter().flat_map(|case| [(case, false), (case, true)]) {
-            let parts = json!({
-                "duration": "5s", "clients": { "arrivals": arrivals },
-                "hypothesis": { "always": [{ "busy": { "at_most": at_most, "each": each } }] },
+            let file = json!({
+                            "version": 1, "title": "A burst", "duration": "5s", "services": before_db(&handler(&json!({ "work": "80ms" }))),
+                            "clients": { "users": client("api", arrivals.clone()), "monitor": client("db", json!({ "constant": "1/s" })) },
+                            "hypothesis": { "always": [{ "busy": { "at_most": at_most, "each": each } }] },
             });
-            let run = run(&json!({ "api": handler(&json!({ "work": "80ms" })) }), &parts);
+            let run = support::run_file(&file, 1);
             let finding = &check(&run, "busy").finding;
             assert_eq!((!finding.is_refuted()).then_some(finding.verdict), expected, "{finding:?}");
         }

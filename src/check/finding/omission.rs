@@ -163,7 +163,7 @@ impl Reason {
             }
             Self::NoAnswer => "A longer `settle` gives late answers time to arrive.",
             Self::StaleCopy => "A `duration` well above the limit decides it.",
-            Self::IdleEnd => "Shorten `duration` to that time. The run then still waits for open work.",
+            Self::IdleEnd => "Shorten `duration` to that time, or let the load of that client go on.",
             Self::Expired => "Keep the messages for longer, or judge `lost_writes`.",
             Self::KindOfObject => "Use each key for one kind of object, and `counter_bounds` for counters.",
             Self::OutdatedByClock => "The expectation `stale_reads` shows whether clients notice.",

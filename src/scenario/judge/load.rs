@@ -28,7 +28,11 @@ pub(crate) fn judge_load(
     let finding = match expectation {
         Expectation::Busy { .. } => {
             let by_replica = if clause.what.is_per_replica { busiest_replica } else { with_busy_replicas };
-            by_replica(finding, &load, named, judge).omitting(idle_end(load, (expectation, clause), named))
+            let judge_window = |load: &LoadWindow<'_>| {
+                let mean = Finding::of_strain(expectation, clause.phase, load.strain(expectation, named).as_ref());
+                by_replica(mean, load, named, judge)
+            };
+            by_replica(finding, &load, named, judge).omitting(idle_end(load, named, judge_window))
         }
         Expectation::Hits { .. } => with_absent_reads(finding, &load, named, judge),
         Expectation::Waited { .. } | Expectation::Waiting { .. } => {
@@ -46,21 +50,31 @@ pub(crate) fn judge_load(
     (finding, lead)
 }
 
-/// Returns a doubt if `busy` is refuted until the clients stop sending, as when a log of ten minutes runs for an hour.
-fn idle_end(load: LoadWindow<'_>, check: (&Expectation, &Clause), named: Option<Named>) -> Option<Omission> {
-    let end = load.run.scenario.end_of_arrivals();
-    if load.time_of_arrivals().last()?.end <= end {
-        return None;
+/// Returns a doubt if `busy` is refuted until a client stops sending, as when a log of ten minutes runs for an hour.
+fn idle_end(
+    load: LoadWindow<'_>,
+    named: Option<Named>,
+    judge: impl Fn(&LoadWindow<'_>) -> Finding,
+) -> Option<Omission> {
+    let scenario = load.run.scenario;
+    for (client, end) in scenario.early_ends() {
+        if !load.services(named).any(|service| scenario.routes.leads_to(client.service, service)) {
+            continue;
+        }
+
+        let begun = load.intervals.iter().filter(|interval| interval.start < end);
+        let intervals: Vec<_> = begun.map(|it| Interval { start: it.start, end: it.end.min(end) }).collect();
+        let mut under_load = load.until_end_of_load();
+        under_load.intervals = &intervals;
+
+        let finding = judge(&under_load);
+        if finding.is_refuted() {
+            let (name, share) = (client.name.as_str(), finding.observed);
+            let words = text!("the time after \"{}\" stops sending at {}; until then it is {}", name, end, share);
+            return Some(Omission { reason: Reason::IdleEnd, count: 1, words, could_change_verdict: true });
+        }
     }
-
-    let begun = load.intervals.iter().filter(|interval| interval.start < end);
-    let intervals: Vec<_> = begun.map(|it| Interval { start: it.start, end: it.end.min(end) }).collect();
-    let mut under_load = load.until_end_of_load();
-    under_load.intervals = &intervals;
-
-    let (finding, _) = judge_load(under_load, check, named);
-    let words = text!("the idle time after the last arrival; until {} the share is {}", end, &finding.observed);
-    finding.is_refuted().then_some(Omission { reason: Reason::IdleEnd, count: 1, words, could_change_verdict: true })
+    None
 }
 
 /// Returns the loads of the replicas that ran, the busiest first.

@@ -531,11 +531,10 @@ impl Scenario {
         !self.clients.is_empty() && self.clients.iter().all(|it| matches!(it.written.workload, Workload::Scripted(_)))
     }
 
-    /// Returns the instant at which the logs and schedules of all clients have ended, or else the end of `duration`.
-    pub(crate) fn end_of_arrivals(&self) -> Time {
+    /// Returns the clients whose log or schedule ends before `duration`, each with that instant.
+    pub(crate) fn early_ends(&self) -> impl Iterator<Item = (&ClientSpec, Time)> {
         let limit = Time::ZERO + self.duration;
-        let ends = self.clients.iter().map(|client| client.written.schedule.as_ref()?.end());
-        ends.map(|end| end.map_or(limit, |end| end.min(limit))).max().unwrap_or(limit)
+        self.clients.iter().filter_map(move |it| Some((it, it.written.schedule.as_ref()?.end_before(limit)?)))
     }
 
     /// Returns the columns of the figures that the file wants plotted.

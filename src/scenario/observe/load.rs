@@ -224,7 +224,7 @@ impl<'a> LoadWindow<'a> {
     }
 
     /// The indices of the named service, or of all services if nothing is named; none for a client.
-    fn services(&self, named: Option<Named>) -> Range<usize> {
+    pub(crate) fn services(&self, named: Option<Named>) -> Range<usize> {
         match named {
             None => 0..self.run.scenario.services.len(),
             Some(Named::Service(service) | Named::Shard(service, _)) => service..service + 1,

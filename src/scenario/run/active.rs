@@ -581,7 +581,8 @@ fn plan_end_of_warm_up(scenario: &Scenario, simulation: &mut Simulation) {
 
 fn plan_end_of_load(scenario: &Scenario, simulation: &mut Simulation) {
     let end = Time::ZERO + scenario.duration;
-    plan_periods(scenario, &[scenario.end_of_arrivals(), end, end + Span::from_nanos(1)], simulation);
+    let ends = scenario.early_ends().map(|(_, at)| at).chain([end, end + Span::from_nanos(1)]);
+    plan_periods(scenario, &Vec::from_iter(ends), simulation);
     simulation.note_last_work_from(end);
     simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
 }
