@@ -91,9 +91,9 @@ fn a_draft_keeps_its_base_its_notes_and_its_parameters() {
 fn only_a_change_that_the_review_does_not_need_is_a_precaution() {
     let folder = folder_with("precautions", &["fallback-inside", "lone-restart"]);
 
-    // The file limits only the median of the latency, which one bad replica of two does not raise.
+    // The file limits only the median of the latency, which one bad replica of two does not raise. The other precaution is a bulkhead.
     let text = folder.run("weaknesses fallback-inside.json --repair out.json", 0).stdout;
-    assert_eq!(text.matches("precaution against").count(), 1, "{text}");
+    assert_eq!(text.matches("precaution against").count(), 2, "{text}");
     let command = "weaknesses out.json --set /clients/app/balance=null";
     assert!(text.contains(&format!("without it: partita {command}\n")), "{text}");
     folder.run(command, 0);

@@ -108,13 +108,14 @@ impl Table<'_> {
         let repeaters = self.causes.iter().filter(|cause| cause.setting == Some(SettingName::Budget));
         let mut companions: Vec<_> = repeaters.flat_map(|cause| self.at_place_of(cause, &RetryBudget)).collect();
 
-        // A bulkhead keeps other requests safe, but its own places stay taken until the calls end.
+        // A bulkhead keeps other requests safe, but its own places stay taken until the calls end. A timeout alone leaves enough
+        // workers only as long as the load per replica does not rise, as it does when a balancer ejects one.
         if self.id.question == Question::Isolation
             && matches!(self.id.mechanism, Mechanism::Hang | Mechanism::Slow | Mechanism::Cut)
         {
             let serves_requests = |caller: &String| !self.draft.calls_to(caller, None).is_empty();
-            companions
-                .extend(self.together(&TIMEOUT, own).into_iter().filter(|it| it.caller.iter().all(serves_requests)));
+            let guards = [self.together(&TIMEOUT, own), self.together(&BULKHEAD, own)].concat();
+            companions.extend(guards.into_iter().filter(|it| it.caller.iter().all(serves_requests)));
         }
 
         // Whatever a bad replica goes on to cause, the usual repair is to avoid it. A probe alone would pass the scenario of a
