@@ -103,11 +103,12 @@ fn background_system(case: u64) -> Json {
     })
 }
 
-/// Probes go on during the silence, and one may wait for the core on which another computes.
-fn has_waits_of_probes(file: &Json, figure: &Figure) -> bool {
+/// During the silence, a probe may wait for the core on which another computes, and an autoscaler removes idle consumers.
+fn changes_when_idle(file: &Json, figure: &Figure) -> bool {
     let Subject::Service(service) = &figure.subject else { return false };
     let probes = file["services"][service]["handler"]["health"].to_string();
     matches!(figure.name, "waited" | "most_waiting") && probes.contains("\"work\"")
+        || figure.name == "rebalances" && file["services"][service]["scale"].is_object()
 }
 
 /// Returns whether the system had work left after its load, and the longer run has finished it.
@@ -129,9 +130,7 @@ fn silence_changes_nothing(file: &Json, silence: Span) -> bool {
 
     assert_eq!(short.load_operations(), long.load_operations());
     let is_compared = |name| COUNTS_OF_WORK.contains(&name) || OTHER_FIGURES.contains(&name);
-    for figure in
-        short.figures.iter().filter(|figure| is_compared(figure.name) && !has_waits_of_probes(&file, figure))
-    {
+    for figure in short.figures.iter().filter(|it| is_compared(it.name) && !changes_when_idle(&file, it)) {
         let same = long.figures.iter().find(|it| (it.name, &it.subject) == (figure.name, &figure.subject));
         assert!(long.figures.contains(figure), "{figure:?} becomes {same:?}");
     }
