@@ -103,11 +103,13 @@ fn background_system(case: u64) -> Json {
     })
 }
 
-/// During the silence, a probe may wait for the core on which another computes, and an autoscaler removes idle consumers.
+/// During the silence, a probe may wait for the core on which another computes, unread messages age, and idle consumers are removed.
 fn changes_when_idle(file: &Json, figure: &Figure) -> bool {
     let Subject::Service(service) = &figure.subject else { return false };
     let probes = file["services"][service]["handler"]["health"].to_string();
+    let has_workers = file["services"].to_string().contains(&format!(r#""queue":"{service}""#));
     matches!(figure.name, "waited" | "most_waiting") && probes.contains("\"work\"")
+        || figure.name == "waited" && file["services"][service]["queue"].is_object() && !has_workers
         || figure.name == "rebalances" && file["services"][service]["scale"].is_object()
 }
 

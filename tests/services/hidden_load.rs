@@ -101,12 +101,14 @@ fn a_message_waits_unless_a_live_worker_has_it() {
     let crash =
         |is_silent: bool, at: &str| json!([{ "crash": { "where": ["worker-0"], "at": at, "silent": is_silent } }]);
     let long = json!([{ "wait": "1h" }]);
+    let wipe = json!({ "where": { "all": { "of": "api" } }, "at": "1100ms", "for": "10ms", "disk_keeps": "wiped" });
     for replicas in [1, 3] {
         for (steps, faults, waits) in [
             (&long, json!([]), false),
             (&long, crash(false, "2s"), true),
             (&long, json!([{ "restart": { "where": ["worker-0"], "at": "2s", "after": "10ms" } }]), true),
             (&long, crash(true, "900ms"), true),
+            (&long, json!([crash(true, "900ms")[0], { "crash": wipe }]), false),
             (&json!(["fail"]), json!([]), true),
         ] {
             let services = json!({
@@ -145,9 +147,8 @@ fn busy_names_a_replica_above_the_limit_and_each_judges_it() {
     assert!(!judge(json!({ "at_most": "30%" })).not_judged[0].could_change_verdict);
 
     let each = judge(json!({ "at_most": "50%", "each": true }));
-    assert!(
-        each.is_refuted() && each.observed.to_string() == "60%" && each.explanation.to_string().contains("api-1")
-    );
+    assert!(each.is_refuted() && each.observed.to_string() == "60%");
+    assert_says(&each.explanation.to_string(), &["api-1"]);
     assert_eq!(judge(json!({ "at_most": "60%", "each": true })).verdict, Verdict::Holds);
     assert_eq!(judge(json!({ "at_most": "50%", "each": false })), mean);
 }

@@ -35,10 +35,8 @@ fn haproxy_passes_errors_on_and_resends_only_after_a_timeout_that_it_retries() {
     assert!(holds("haproxy", &[ERRORS, &[("/services/proxy/handler/steps/0/balance/pass_errors", "\"none\"")]]));
 
     assert!(holds("haproxy", &[SLOW_APPENDS]));
-    assert!(!holds(
-        "haproxy",
-        &[SLOW_APPENDS, &[("/services/proxy/handler/steps/0/guards/0/retry/on/-", "\"timeout\"")]]
-    ));
+    let retries_timeouts = &[("/services/proxy/handler/steps/0/guards/0/retry/on/-", "\"timeout\"")];
+    assert!(!holds("haproxy", &[SLOW_APPENDS, retries_timeouts]));
 }
 
 #[test]
@@ -49,10 +47,8 @@ fn haproxy_does_not_notice_a_quick_restart() {
         ("/hypothesis/always/0/availability/at_least", "\"97%\""),
     ];
     assert!(holds("haproxy", &[restart]));
-    assert!(!holds(
-        "haproxy",
-        &[restart, &[("/services/app/handler/health/readiness/after_restart", "\"unready\"")]]
-    ));
+    let starts_unready = &[("/services/app/handler/health/readiness/after_restart", "\"unready\"")];
+    assert!(!holds("haproxy", &[restart, starts_unready]));
 }
 
 #[test]

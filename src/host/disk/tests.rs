@@ -59,12 +59,15 @@ fn files(disk: &Disk) -> Files {
     names.iter().map(|name| (name.clone(), content(name))).collect()
 }
 
-/// Makes everything durable. A marker file syncs the changes of names even if no other file is left.
-fn sync_all(disk: &mut Disk) {
+/// Returns a disk on which these operations are durable. A marker file syncs the changes of names even if no other file is left.
+fn synced_after(operations: &[DiskOperation]) -> Disk {
+    let mut disk = Disk::new(CAPACITY);
+    operations.iter().for_each(|operation| drop(disk.apply(operation)));
     disk.apply(&append("marker", b"")).expect("an empty file fits");
-    for name in files(disk).keys() {
+    for name in files(&disk).keys() {
         disk.apply(&sync(name)).expect("a listed file syncs");
     }
+    disk
 }
 
 fn draws(seed: u64) -> impl FnMut() -> u64 {
@@ -274,9 +277,7 @@ proptest! {
     fn a_prefix_is_a_moment_of_the_past(
         synced in several(operation()), unsynced in several(unsynced_operation()), seed: u64,
     ) {
-        let mut disk = Disk::new(CAPACITY);
-        synced.iter().for_each(|operation| drop(disk.apply(operation)));
-        sync_all(&mut disk);
+        let mut disk = synced_after(&synced);
         let mut moments = vec![files(&disk)];
         for operation in &unsynced {
             let before = files(&disk);
@@ -295,9 +296,7 @@ proptest! {
     fn every_sector_is_as_it_was_at_some_moment(
         synced in several(operation()), unsynced in several(write()), seed: u64,
     ) {
-        let mut disk = Disk::new(CAPACITY);
-        synced.iter().for_each(|operation| drop(disk.apply(operation)));
-        sync_all(&mut disk);
+        let mut disk = synced_after(&synced);
         let mut moments = vec![files(&disk)];
         for operation in &unsynced {
             let _ = disk.apply(operation);

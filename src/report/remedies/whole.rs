@@ -119,9 +119,7 @@ pub(crate) fn precaution_words(repair: &AppliedRepair) -> Option<&'static str> {
         (Precaution::OnlyGuard, _) => "it is the only new guard of this call against slow answers",
         (Precaution::Companion, Technique::RetryBudget) => "retries without a budget can cause the next overload",
         (Precaution::Companion, Technique::Timeout { .. }) => "a call that hangs then keeps its worker for longer",
-        (Precaution::Companion, Technique::Bulkhead { .. }) => {
-            "calls that hang may then hold all workers under more load"
-        }
+        (Precaution::Companion, Technique::Bulkhead { .. }) => "more load may let hung calls hold all workers",
         (Precaution::Companion, Technique::OutlierDetection | Technique::LeastRequest) => {
             "callers may then go on using a replica that answers with errors"
         }

@@ -85,6 +85,11 @@ impl Leadership {
 
 impl RaftNode {
     pub(super) fn append_no_op(&mut self, cx: &mut Cx<'_>) {
+        // A restarted replica wins with an empty log only if all messages are lost, which then no longer wait.
+        let holds_messages = self.machine.queue().is_some() || self.machine.topic.is_some();
+        if holds_messages && self.birth.incarnation > 0 && self.log.last_index() == 0 {
+            cx.recover_messages([]);
+        }
         self.append(RaftCommand::NoOp, cx);
     }
 
