@@ -112,7 +112,8 @@ fn retries_are_added_at_one_layer() {
 #[ignore = "each repair takes half a minute"]
 fn the_bank_rides_out_a_late_ledger_and_its_timeouts_fit_into_each_other() {
     let (folder, report, written) = repaired("bank", 1);
-    assert_eq!(written["services"]["writer"]["handler"]["steps"][1]["guards"][1], json!({ "timeout": "3s" }));
+    let guards = json!([{ "bulkhead": { "max_concurrent": 150 } }, { "timeout": "3s" }]);
+    assert_eq!(written["services"]["writer"]["handler"]["steps"][1]["guards"], guards);
     assert!(report["prices"].to_string().contains("degraded"), "{}", report["prices"]);
     assert!(report["repairs"].to_string().contains("Gunicorn, 4 threads"));
     assert_eq!(report["left_alone"].as_array().map(Vec::len), Some(4));

@@ -164,12 +164,11 @@ fn an_idle_end_does_not_dilute_busy_into_a_pass() {
     for arrivals in [log, json!({ "schedule": { "rates": rates, "spacing": "constant" } })] {
         for ((at_most, expected), each) in cases.into_iter().flat_map(|case| [(case, false), (case, true)]) {
             let file = json!({
-                            "version": 1, "title": "A burst", "duration": "5s", "services": before_db(&handler(&json!({ "work": "80ms" }))),
-                            "clients": { "users": client("api", arrivals.clone()), "monitor": client("db", json!({ "constant": "1/s" })) },
-                            "hypothesis": { "always": [{ "busy": { "at_most": at_most, "each": each } }] },
+                "version": 1, "title": "A burst", "duration": "5s", "services": before_db(&handler(&json!({ "work": "80ms" }))),
+                "clients": { "users": client("api", arrivals.clone()), "monitor": client("db", json!({ "constant": "1/s" })) },
+                "hypothesis": { "always": [{ "busy": { "at_most": at_most, "each": each } }] },
             });
-            let run = support::run_file(&file, 1);
-            let finding = &check(&run, "busy").finding;
+            let finding = check(&support::run_file(&file, 1), "busy").finding.clone();
             assert_eq!((!finding.is_refuted()).then_some(finding.verdict), expected, "{finding:?}");
         }
     }
