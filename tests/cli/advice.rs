@@ -36,7 +36,7 @@ pub(super) fn cost(row: &Json, name: &str) -> [u64; 2] {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn each_cause_is_named_and_no_wrong_one() {
     let cases = [
         ("no-failover", "Without `failover`, no replica takes its place", "majority"),
@@ -107,7 +107,7 @@ fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_first_row_is_the_usual_remedy() {
     let cases: [(&str, u32, &[&str]); 17] = [
         ("resend-doubles", 60, &["deploy: set drain"]),
@@ -142,7 +142,7 @@ fn the_first_row_is_the_usual_remedy() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_change_that_does_harm_is_a_trade_off() {
     let cases = [
         ("resend-doubles", "resend_writes false", "damages_data"),
@@ -166,7 +166,7 @@ fn a_change_that_does_harm_is_a_trade_off() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_backlog_that_a_change_works_off_is_not_its_price() {
     assert_eq!(row(&rows("slow-batch", 200), "from.batch")["harms"], json!([]));
 
@@ -175,7 +175,7 @@ fn a_backlog_that_a_change_works_off_is_not_its_price() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
     let report = output("why", "dead-letters", &[]);
     let (remedy, trade_off) = report.split_once("trade-off").unwrap();
@@ -198,7 +198,7 @@ fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_change_that_postpones_a_rollout_is_no_remedy() {
     // With a delay of 2s, the third replica would restart at about 21.6s.
     let report = output("why", "resend-doubles", &["--set", r#"/duration="20s""#, "--runs", "60"]);
@@ -218,7 +218,7 @@ fn a_change_that_postpones_a_rollout_is_no_remedy() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_right_change_is_listed_even_if_the_run_cannot_confirm_it() {
     // 600 requests cannot show 99.9%.
     let rows = rows("short-grace", 100);
@@ -297,7 +297,7 @@ fn a_price_names_the_defences_that_this_scenario_does_not_need() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_change_of_timing_that_loses_a_write_under_a_fresh_seed_is_no_remedy() {
     let rows = rows("short-lease", 300);
     row(&rows[..1], "fencing");
@@ -318,7 +318,7 @@ fn the_load_up_to_the_peak_of_a_backlog_explains_that_backlog() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn added_load_is_a_price() {
     row(&rows("gray-node", 60)[..1], "least_request");
 
@@ -340,7 +340,7 @@ fn a_second_change_can_restore_what_the_first_gives_up() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn no_quorum_is_larger_than_the_number_of_copies() {
     let file = json!({
         "version": 1, "title": "Small quorums", "duration": "8s", "network": { "latency": { "exponential": { "mean": "20ms" } } },

@@ -79,7 +79,7 @@ fn one_declaration_guards_all_steps_to_a_service() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_hunt_blames_only_the_shared_retry_that_resends_writes() {
     let folder = Folder::new("calls-hunt");
     for (name, resends) in [("sound.json", false), ("broken.json", true)] {

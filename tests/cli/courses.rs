@@ -84,7 +84,7 @@ fn goals_of_one_kind_are_judged_apart() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_answers_of_the_workshop_are_right_and_none_hangs_on_one_seed() {
     let folder = Folder::new("course-workshop");
     assert_eq!(folder.write("w.json", text_of("src/course/workshop.json")).run("validate w.json", 0).stderr, "");

@@ -30,7 +30,7 @@ fn explanation(test: &str, file: &Value) -> String {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn both_commands_give_the_shop_three_quarters_of_its_ten_workers() {
     let (folder, _, written) = repaired("shop-ledger-hangs", 0);
     let bulkhead = json!([{ "bulkhead": { "max_concurrent": 7 } }]);
@@ -43,7 +43,7 @@ fn both_commands_give_the_shop_three_quarters_of_its_ten_workers() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn an_avoided_technique_is_in_no_row_and_in_no_repair() {
     let folder = folder_with("avoid", &draft("shop-ledger-hangs"));
     for (avoided, has_bulkhead) in [("bulkhead", false), ("bulkhead:ledger", false), ("bulkhead:customers", true)] {

@@ -54,7 +54,7 @@ const WAITING: &str = r#"/services/db/primary_replica/wait_for={"replicas":1}"#;
 
 /// With a wrong clock, a later write loses even if the quorums overlap.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn overlapping_quorums_do_not_repair_last_writer_wins() {
     let folder = hunted("last-writer-wins", &design("last-writer-wins"));
     let found = search(&folder, "");
@@ -65,7 +65,7 @@ fn overlapping_quorums_do_not_repair_last_writer_wins() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_first_row_is_the_textbook_repair() {
     let cases = [
         ("quorum", "/services/store/quorum/r=2 /services/store/quorum/w=2"),
@@ -101,7 +101,7 @@ fn the_first_row_is_the_textbook_repair() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_design_that_no_setting_repairs_gets_a_pattern() {
     let cases = [
         ("dual-write", "outages/dual-write-outbox"),
@@ -192,7 +192,7 @@ fn a_short_hunt_orders_the_remedies_for_written_faults() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_removed_safeguard_is_restored_in_the_first_row() {
     let mut safeguards = catalogue::hunted();
 

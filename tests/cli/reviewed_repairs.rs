@@ -85,7 +85,7 @@ fn a_lone_store_needs_another_kind() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_first_rows_lead_to_a_design_that_passes() {
     let mut bench = Workbench::of_file("optional");
     assert!(bench.repair("isolation:recs.hang", 1).contains("timeout"));

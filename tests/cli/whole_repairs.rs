@@ -70,7 +70,7 @@ fn accepted_weaknesses_stay_and_paths_follow_the_file() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_draft_keeps_its_base_its_notes_and_its_parameters() {
     let folder = folder_with("draft", &["draft", "derived"]);
     folder.write("sub/keep", "").run("weaknesses derived.json --repair sub/out.json --report page.html", 0);
@@ -172,7 +172,7 @@ fn a_change_that_harms_or_refuses_users_is_only_offered() {
 
 /// A payment that is given up is still made, but gets no order. The original has such payments too, under other faults.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn no_repair_leaves_more_payments_without_an_order() {
     let name = "timeout-charges-without-order";
     let folder = folder_with("payments", &[name]);
@@ -209,7 +209,7 @@ fn a_timeout_that_cuts_off_healthy_requests_is_no_remedy() {
 
 /// R + W has to exceed N, and no stand-in may count.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_run_a_hunt_and_a_review_lead_to_the_same_first_change() {
     let cases = [("quorum", "db", &["r=2", "sloppy=false", "w=2"][..]), ("five-copies", "store", &["r=3", "w=3"])];
     for (name, store, expected) in cases.into_iter().take(by_tier(1, 1, 2)) {

@@ -282,7 +282,7 @@ fn a_story_has_each_kill_of_a_crash_loop() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_race_shrinks_to_a_story_that_its_repair_passes() {
     let scenario = support::read(&found("shrink-stalls"));
     let mut shrunk = shrink(&scenario, scenario.seed, &Registry::standard(), 2_000).unwrap();

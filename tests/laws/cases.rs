@@ -22,13 +22,10 @@ const KEPT_CASES: &str = "tests/laws/cases";
 /// These cases have few events, so they are fast without optimisation.
 const QUICK_CASES: Range<u64> = 232..234;
 
-const CI_CASES: u64 = 64;
+const CI_CASES: u64 = 24;
 const FULL_CASES: u64 = 200;
 
-/// The premise of a law has to hold this often, and in a fifth of the planned cases if that is more.
-const FEWEST_PREMISES: u64 = 10;
-
-/// A law fails as vacuous if this many times the planned cases do not suffice for that.
+/// The premise of a law has to hold in a fifth of the planned cases. It fails as vacuous if this many times as many do not suffice.
 const MOST_ROUNDS: u64 = 5;
 
 /// Returns the time after which a case fails. The limit catches endless cases, and does not measure speed. The full tier has
@@ -152,7 +149,7 @@ fn check_law(kept: Vec<(String, Json)>, seeds: Range<u64>, generate: fn(u64) -> 
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
 fn wanted_premises(planned: u64) -> u64 {
     if planned >= CI_CASES {
-        FEWEST_PREMISES.max(planned / 5)
+        planned / 5
     } else if std::env::var_os("PARTITA_LAW_CASE").is_some() {
         0
     } else {

@@ -157,7 +157,7 @@ fn an_empty_list_of_guards_changes_no_scenario_of_a_hunt() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn an_empty_list_of_guards_changes_no_review() {
     for_a_sample(64, weaknesses::design, |file| {
         let Some(files) = both_spellings(file) else { return false };

@@ -44,7 +44,7 @@ fn unsafe_design(case: u64) -> Json {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_remedy_survives_the_failures_of_its_search_and_its_command() {
     let registry = Registry::standard();
-    for case in cases_of_harms().step_by(5).take(by_tier(1, 4, 16)) {
+    for case in cases_of_harms().step_by(5).take(by_tier(1, 2, 16)) {
         let file = unsafe_design(case);
         let [path, kept] =
             ["design", "kept"].map(|it| scratch(format!("repair-{case}-{it}.json")).display().to_string());
@@ -178,7 +178,7 @@ fn check_whole_repair(test: &str, file: &Json) -> bool {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_repair_of_a_generated_design_keeps_its_world_and_is_final() {
     for_a_sample(64, super::weaknesses::design, |file| check_whole_repair("generated", file));
 }

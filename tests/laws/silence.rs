@@ -103,12 +103,15 @@ fn background_system(case: u64) -> Json {
     })
 }
 
-/// During the silence, a probe may wait for the core on which another computes, unread messages age, and idle consumers are removed.
+/// During the silence, probes go on computing and calling, unread messages age, and idle consumers are removed.
 fn changes_when_idle(file: &Json, figure: &Figure) -> bool {
     let Subject::Service(service) = &figure.subject else { return false };
-    let probes = file["services"][service]["handler"]["health"].to_string();
-    let has_workers = file["services"].to_string().contains(&format!(r#""queue":"{service}""#));
-    matches!(figure.name, "waited" | "most_waiting") && probes.contains("\"work\"")
+    let handlers = || file["services"].as_object().expect("a map").values().map(|it| &it["handler"]);
+    let probes_call = handlers().any(|handler| handler["health"].to_string().contains("\"call\""));
+    let probes_compute = file["services"][service]["handler"]["health"].to_string().contains("\"work\"");
+    let has_workers = handlers().any(|handler| handler["from"]["queue"] == service.as_str());
+    matches!(figure.name, "waited" | "most_waiting") && probes_compute
+        || matches!(figure.name, "most_waiting" | "leases_expired") && probes_call
         || figure.name == "waited" && file["services"][service]["queue"].is_object() && !has_workers
         || figure.name == "rebalances" && file["services"][service]["scale"].is_object()
 }

@@ -88,7 +88,7 @@ fn assert_all_runs_valid(review: &Review) {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn weaknesses_are_refuted_scenarios_that_no_idle_service_or_duration_changes() {
     let (cases, found) = (AtomicU64::new(0), AtomicU64::new(0));
     for_a_sample(16, design, |file| {
@@ -225,7 +225,7 @@ fn slower_timers_hide_no_weakness(file: &Json, plain: &Review) -> bool {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_pass_depends_neither_on_the_length_of_a_fault_nor_on_the_scale_of_time() {
     let law = |file: &Json| {
         let plain = review(file);

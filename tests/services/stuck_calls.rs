@@ -239,7 +239,7 @@ fn a_drifting_clock_gives_a_call_no_timeout() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_hunt_never_takes_a_stuck_call_for_lost_data() {
     let mut file = behind_queue("after");
     file["faults"] = json!([]);

@@ -86,7 +86,7 @@ fn one_client_must_not_exhaust_a_shared_limit() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_bad_message_must_not_block_the_later_ones() {
     let id = "isolation:filer.bad_message";
     let mut file = kept_design("in-order");

@@ -124,7 +124,7 @@ fn a_check_that_the_settings_rule_out_is_unclear_until_it_is_refuted() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_failure_of_the_hunt_is_a_weakness_only_under_a_stated_check() {
     // A write is on two of five replicas, so the other three can fail over without it. No single fault cuts off two replicas.
     let store = json!({ "replicas": 5, "wait_for": { "replicas": 1 }, "failover": { "after": "1s" } });

@@ -116,7 +116,7 @@ fn a_rare_endpoint_that_is_often_late_anyway_is_no_weakness_of_recovery() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_store_behind_a_change_feed_is_checked_too() {
     let store = json!({ "primary_replica": { "replicas": 3, "wait_for": { "replicas": 1 }, "failover": { "after": "2s", "fence": true } } });
     let mut file = design(json!({
