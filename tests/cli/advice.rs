@@ -72,7 +72,7 @@ fn each_cause_is_named_and_no_wrong_one() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
     let cases = [
         ("breaker-long", json!({ "figure": { "name": "recovered_after", "at_most": "5s" } }), "`open_for`"),

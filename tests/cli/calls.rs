@@ -26,7 +26,7 @@ fn store_behind_api(guards: Json) -> Json {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_starved_pool_is_found_explained_and_repaired() {
     let folder = Folder::new("calls-pool");
     assert_says(

@@ -68,7 +68,7 @@ fn a_wrong_technique_or_service_is_refused_with_the_closest() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_count_with_a_point_gets_the_same_repairs() {
     let (_, with_point, _) = repaired("replicas-with-point", 0);
 

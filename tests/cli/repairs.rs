@@ -173,7 +173,7 @@ fn a_failure_without_its_design_gets_the_repair_that_a_guarantee_backs() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_short_hunt_orders_the_remedies_for_written_faults() {
     let folder = Folder::new("repairs-written");
     let found = folder.document("why cap/one-key-quorum", 1)["search"].take();

@@ -96,7 +96,7 @@ fn the_first_rows_lead_to_a_design_that_passes() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_second_replica_is_not_enough_without_a_defence_against_a_bad_one() {
     let mut bench = Workbench::of_file("healthy-shared-workers");
     assert!(bench.repair("isolation:ledger.hang", 1).contains("bulkhead"));

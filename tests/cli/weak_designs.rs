@@ -250,7 +250,7 @@ fn isolation_ranks_above_more_workers() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn an_early_acknowledgement_is_named_and_moved() {
     let file = bundled("patterns/acknowledged-too-early", &[]).resolved;
     assert!(explanation(&file).contains(r#""sender" acknowledges a message before its work"#));

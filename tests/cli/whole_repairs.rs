@@ -237,7 +237,7 @@ fn a_run_a_hunt_and_a_review_lead_to_the_same_first_change() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_first_row_for_written_faults_is_the_usual_repair() {
     let cases = [
         ("lone-restart", "replicas 1 -> 2"),

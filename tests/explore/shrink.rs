@@ -175,7 +175,7 @@ fn faults_that_follow_each_other_become_one() {
 /// Whatever it is that fails, shrinking ends: nothing is kept that is not less. Here a run fails if it is long enough, has enough
 /// operations, and is lucky.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn shrinking_ends_whatever_fails() {
     const ENDLESS: u64 = 200_000;
     let mut runner = TestRunner::deterministic();

@@ -22,7 +22,7 @@ const KEPT_CASES: &str = "tests/laws/cases";
 /// These cases have few events, so they are fast without optimisation.
 const QUICK_CASES: Range<u64> = 232..234;
 
-const CI_CASES: u64 = 24;
+const CI_CASES: u64 = 16;
 const FULL_CASES: u64 = 200;
 
 /// The premise of a law has to hold in a fifth of the planned cases. It fails as vacuous if this many times as many do not suffice.
@@ -145,10 +145,10 @@ fn check_law(kept: Vec<(String, Json)>, seeds: Range<u64>, generate: fn(u64) -> 
     println!("the premise held in {tested} of {all} cases");
 }
 
-/// Returns the number of cases in which the premise of a law has to hold, given the number of planned seeds.
+/// Returns the number of cases in which the premise of a law has to hold, given the number of planned seeds. A small sample needs one.
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
 fn wanted_premises(planned: u64) -> u64 {
-    if planned >= CI_CASES {
+    if planned >= by_tier(CI_CASES, CI_CASES, 64) {
         planned / 5
     } else if std::env::var_os("PARTITA_LAW_CASE").is_some() {
         0

@@ -27,7 +27,7 @@ fn measured(scenario: &Scenario) -> Run {
 
 /// A traced run keeps every call. Each hypothesis needs other calls.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn results_equal_those_of_a_run_that_keeps_every_call() {
     for_a_sample(4, generator::scenario, |file| {
         let of_callers = expecting(file, json!([{ "availability": { "at_least": "99%" } }]));

@@ -193,7 +193,7 @@ fn no_check_of_requests_holds_if_the_load_ends_before_the_first_fault() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn an_expectation_about_one_service_removes_no_finding_about_another() {
     for_a_sample(16, objectives::scenario, |file| {
         let mut file = without_faults(file);

@@ -239,7 +239,7 @@ fn availability_under_delay(file: &Json, callee: &str, delay: &str) -> f64 {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_remedy_that_adds_a_guard_rides_out_a_late_callee_if_the_original_does() {
     for_a_sample(4, small_draft, |draft| {
         let callee = if draft["services"]["jobs"].is_null() { "db" } else { "jobs" };

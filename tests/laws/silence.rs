@@ -106,14 +106,18 @@ fn background_system(case: u64) -> Json {
 /// During the silence, probes go on computing and calling, unread messages age, and idle consumers are removed.
 fn changes_when_idle(file: &Json, figure: &Figure) -> bool {
     let Subject::Service(service) = &figure.subject else { return false };
+    let settings = &file["services"][service];
     let handlers = || file["services"].as_object().expect("a map").values().map(|it| &it["handler"]);
     let probes_call = handlers().any(|handler| handler["health"].to_string().contains("\"call\""));
-    let probes_compute = file["services"][service]["handler"]["health"].to_string().contains("\"work\"");
-    let has_workers = handlers().any(|handler| handler["from"]["queue"] == service.as_str());
-    matches!(figure.name, "waited" | "most_waiting") && probes_compute
-        || matches!(figure.name, "most_waiting" | "leases_expired") && probes_call
-        || figure.name == "waited" && file["services"][service]["queue"].is_object() && !has_workers
-        || figure.name == "rebalances" && file["services"][service]["scale"].is_object()
+    let probes_compute = settings["handler"]["health"].to_string().contains("\"work\"");
+
+    match figure.name {
+        "waited" if settings["queue"].is_object() => !handlers().any(|it| it["from"]["queue"] == service.as_str()),
+        "waited" | "most_waiting" => settings["handler"].is_object() && (probes_compute || probes_call),
+        "leases_expired" => probes_call,
+        "rebalances" => settings["scale"].is_object(),
+        _ => false,
+    }
 }
 
 /// Returns whether the system had work left after its load, and the longer run has finished it.

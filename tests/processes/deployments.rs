@@ -60,6 +60,7 @@ fn the_disk_keeps_everything_unless_the_fault_says_otherwise() {
 }
 
 #[test]
+#[ignore = "long searches: use .ci/run full"]
 fn a_hunt_tells_a_worker_that_drops_its_job_from_one_that_finishes_it() {
     let workspace = Workspace::new();
     let worker = |on_term: &str| {

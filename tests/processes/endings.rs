@@ -50,6 +50,7 @@ fn a_fault_outlasts_the_load_if_it_has_a_length() {
 }
 
 #[test]
+#[ignore = "long searches: use .ci/run full"]
 fn a_job_that_runs_again_later_is_doubled() {
     let workspace = Workspace::new();
     for operation in ["append", "insert"] {

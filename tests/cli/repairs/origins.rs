@@ -75,7 +75,7 @@ fn a_damaged_origin_is_refused_or_ignored() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn the_design_keeps_its_parameters_and_needs_no_other_file() {
     let mut design = design("last-writer-wins");
     design["parameters"] = json!({ "one": 1, "load": { "schedule": { "file": "rates.csv" } } });

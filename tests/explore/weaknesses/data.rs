@@ -30,7 +30,7 @@ fn resent_writes_need_deduplication() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_dual_write_is_found_unless_the_second_is_optional() {
     let steps = json!([{ "call": "orders" }, { "call": "index" }]);
     let mut file =
@@ -42,7 +42,7 @@ fn a_dual_write_is_found_unless_the_second_is_optional() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn dead_letters_are_lost_unless_a_queue_keeps_them() {
     let queue = json!({ "queue": { "visibility_timeout": "8s", "max_receives": 3 } });
     let workers = json!({ "handler": { "from": { "queue": "api", "at_once": 4 }, "steps": [{ "call": "db" }] } });

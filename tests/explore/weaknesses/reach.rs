@@ -98,7 +98,7 @@ fn the_cause_of_a_lasting_overload_keeps_the_retries() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn a_rare_endpoint_that_is_often_late_anyway_is_no_weakness_of_recovery() {
     // Of this distribution, 8% exceed the objective, whatever has happened before. That is 0.4% of all requests.
     let slow = json!([{ "wait": { "exponential": { "mean": "400ms" } } }]);

@@ -105,7 +105,7 @@ fn a_cut_of_calls_retransmits() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+#[ignore = "long searches: use .ci/run full"]
 fn an_ejection_and_a_shortage_of_workers_get_a_paragraph_each() {
     assert_eq!(finding(&review(&kept_design("nginx-shop")), "isolation:app.resets").merged_into, None);
 }

@@ -175,6 +175,16 @@ proptest! {
                 let expected = exact(Oracle::explains(&history, is_serial, order));
                 prop_assert_eq!(isolation.answer(level), expected, "{}:\n{}{:?}", level, text(&history), isolation);
             }
+
+            let (uncommitted, committed) = (is_read_uncommitted(&history, order), is_read_committed(&history, order));
+            for (name, holds) in [(IsolationLevel::ReadUncommitted, uncommitted), (IsolationLevel::ReadCommitted, committed)] {
+                let level = Level { isolation: name, order };
+                let answer = isolation.answer(level);
+                // If a value is written twice, its reads are ambiguous and the answer may be unknown.
+                if unique || answer != Answer::Unknown {
+                    prop_assert_eq!(answer, exact(holds), "{}:\n{}{:?}", level, text(&history), isolation);
+                }
+            }
         }
     }
 
@@ -191,25 +201,6 @@ proptest! {
             let found = search::search(&history, &plans, execution, order, &mut Budget::default());
             let expected = Oracle::explains(&history, execution == Execution::Serial, order);
             prop_assert_eq!(found, Some(expected), "{:?} {:?}: {:#?}", execution, order, history);
-        }
-    }
-
-    #[test]
-    fn small_histories_of_weak_levels_are_judged_exactly(
-        draws in prop::collection::vec(draw(1..5), 1..6), lists: (bool, bool), unique in prop::bool::weighted(0.8), lies in lies()
-    ) {
-        let history = run_with_lies(&draws, lists, unique, &lies);
-        let isolation = check(&history, Budget::default());
-        for order in Order::ALL {
-            let (uncommitted, committed) = (is_read_uncommitted(&history, order), is_read_committed(&history, order));
-            for (name, holds) in [(IsolationLevel::ReadUncommitted, uncommitted), (IsolationLevel::ReadCommitted, committed)] {
-                let level = Level { isolation: name, order };
-                let answer = isolation.answer(level);
-                // If a value is written twice, its reads are ambiguous and the answer may be unknown.
-                if unique || answer != Answer::Unknown {
-                    prop_assert_eq!(answer, exact(holds), "{}:\n{}{:?}", level, text(&history), isolation);
-                }
-            }
         }
     }
 }
