@@ -83,6 +83,7 @@ fn a_full_disk_shows_an_ignored_short_write() {
 }
 
 #[test]
+#[ignore = "long searches: use .ci/run full"]
 fn syncs_fail_only_if_the_file_has_that_fault() {
     let workspace = Workspace::new();
     hunt(&workspace, &ledger("retried-sync"), "--seeds 5..6", 0);
@@ -154,6 +155,7 @@ fn the_sound_ledger_holds_although_most_of_its_sites_are_hit() {
 }
 
 #[test]
+#[ignore = "long searches: use .ci/run full"]
 fn the_file_of_a_tour_repeats_its_run_event_by_event() {
     let workspace = Workspace::new();
     workspace.scenario(&merged(behind_front("none"), json!({ "swarm": "deep", "seed": 5 })));

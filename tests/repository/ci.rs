@@ -39,7 +39,7 @@ fn it_goes_on_after_a_failure_and_repeats_only_the_failed_steps() {
     let (printed, done) = run(&folder, "", 1);
     assert_eq!(
         done.join(" "),
-        "book doc examples features installs package pages processes quick scripts tokio wasm"
+        "book doc examples features installs package pages processes quick scripts tokio-lints wasm"
     );
     assert_says(&printed, &["failed: format slow clippy\n", "the slowest tests\n9.000 s  processes::case\n"]);
 
@@ -59,5 +59,5 @@ fn with_a_base_the_playground_is_tested_instead_of_checked() {
 
     let (_, done) = run_with_base(&folder, "HEAD", "", 0);
     let is_done = |step: &str| done.iter().any(|it| it == step);
-    assert_eq!(["pages", "playground", "wasm"].map(is_done), [true, true, false]);
+    assert_eq!(["pages", "playground", "wasm", "tokio-lints"].map(is_done), [true, true, false, false]);
 }

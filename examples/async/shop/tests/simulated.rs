@@ -37,7 +37,6 @@ fn a_failure_prints_its_seed_and_is_kept() {
 }
 
 #[test]
-#[ignore = "slow: use examples/async/check"]
 fn the_review_finds_both_bugs_and_neither_in_the_repaired_shop() {
     let failed_questions = |change: &str| -> Vec<&str> {
         let review: Value =
@@ -52,7 +51,6 @@ fn the_review_finds_both_bugs_and_neither_in_the_repaired_shop() {
 }
 
 #[test]
-#[ignore = "slow: use examples/async/check"]
 fn digests_agree_across_processes_and_jobs() {
     const FOLDER: &str = "SHOP_SWEEP_FOLDER";
     let sweep = |jobs, folder| {
@@ -70,7 +68,7 @@ fn digests_agree_across_processes_and_jobs() {
     let folders = ["here", "there"].map(scratch);
     sweep("1", &folders[0]);
     let mut other = std::process::Command::new(std::env::current_exe().unwrap());
-    assert!(other.args(["digests_agree", "--ignored"]).env(FOLDER, &folders[1]).output().unwrap().status.success());
+    assert!(other.arg("digests_agree").env(FOLDER, &folders[1]).output().unwrap().status.success());
 
     let [here, there] = folders.map(|folder| std::fs::read_to_string(format!("{folder}/results.csv")).unwrap());
     assert!(here.contains("digest") && here.lines().count() == 101 && !here.contains("nondeterministic"), "{here}");
