@@ -20,7 +20,6 @@ fn assert_reproduces(file: &str, check: &str, twin: &str) {
 }
 
 #[test]
-#[ignore = "long searches: use .ci/run full"]
 fn a_wrong_clock_gives_a_lock_in_redis_two_holders() {
     assert_reproduces("lock.json", "mutual_exclusion", "/services/redis/process/wrong_clocks=false");
 }

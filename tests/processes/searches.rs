@@ -117,6 +117,7 @@ fn a_hunt_outlasts_a_driver_that_gives_up_after_half_a_minute() {
 }
 
 #[test]
+#[ignore = "long searches: use .ci/run full"]
 fn a_service_for_locks_is_no_second_store() {
     let workspace = Workspace::new();
     let ask = r#"

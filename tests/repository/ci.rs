@@ -41,7 +41,7 @@ fn it_goes_on_after_a_failure_and_repeats_only_the_failed_steps() {
         done.join(" "),
         "book doc examples features installs package pages processes quick scripts tokio-lints wasm"
     );
-    assert_says(&printed, &["failed: format slow clippy\n", "the slowest tests\n9.000 s  processes::case\n"]);
+    assert_says(&printed, &["failed: format slow clippy\n", "the slowest tests\n11.000 s  tokio-lints::case\n"]);
 
     for name in broken {
         std::fs::remove_file(folder.path(name)).unwrap();
