@@ -25,6 +25,9 @@ const QUICK_CASES: Range<u64> = 232..234;
 const CI_CASES: u64 = 16;
 const FULL_CASES: u64 = 200;
 
+/// In the full tier, fewer planned cases than this are a small sample.
+const SMALL_SAMPLE_BELOW: u64 = 64;
+
 /// The premise of a law has to hold in a fifth of the planned cases. It fails as vacuous if this many times as many do not suffice.
 const MOST_ROUNDS: u64 = 5;
 
@@ -148,7 +151,7 @@ fn check_law(kept: Vec<(String, Json)>, seeds: Range<u64>, generate: fn(u64) -> 
 /// Returns the number of cases in which the premise of a law has to hold, given the number of planned seeds. A small sample needs one.
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
 fn wanted_premises(planned: u64) -> u64 {
-    if planned >= by_tier(CI_CASES, CI_CASES, 64) {
+    if planned >= by_tier(CI_CASES, CI_CASES, SMALL_SAMPLE_BELOW) {
         planned / 5
     } else if std::env::var_os("PARTITA_LAW_CASE").is_some() {
         0

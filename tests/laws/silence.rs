@@ -2,11 +2,13 @@
 //!
 //! The expected values come from the same operations in a run that lasts beyond all their work, and from the history itself.
 
+use std::collections::BTreeSet;
+
 use partita::scenario::Run;
 use partita_check::{Figure, Quantity, Subject, Verdict};
 use partita_kernel::{Draw, Span, SplitMix64, Time};
 use partita_scenario::scripted;
-use serde_json::{Value as Json, json};
+use serde_json::{Map, Value as Json, json};
 
 use super::cases::for_a_sample;
 use super::open_work::{COUNTS_OF_WORK, contradicts, general_system, seconds};
@@ -103,18 +105,31 @@ fn background_system(case: u64) -> Json {
     })
 }
 
+/// Returns whether the calls of a health probe can reach the service, directly or through other services.
+fn is_called_by_probes(services: &Map<String, Json>, service: &str) -> bool {
+    let mut pending: Vec<_> = services.values().map(|it| it["handler"]["health"].to_string()).collect();
+    let mut reached = BTreeSet::new();
+    while let Some(settings) = pending.pop() {
+        let named = services.iter().filter(|(name, _)| settings.contains(&format!("\"{name}\"")));
+        pending.extend(named.filter(|&(name, _)| reached.insert(name.as_str())).map(|(_, it)| it.to_string()));
+    }
+    reached.contains(service)
+}
+
 /// During the silence, probes go on computing and calling, unread messages age, and idle consumers are removed.
 fn changes_when_idle(file: &Json, figure: &Figure) -> bool {
     let Subject::Service(service) = &figure.subject else { return false };
+    let services = file["services"].as_object().expect("a map");
     let settings = &file["services"][service];
-    let handlers = || file["services"].as_object().expect("a map").values().map(|it| &it["handler"]);
-    let probes_call = handlers().any(|handler| handler["health"].to_string().contains("\"call\""));
-    let probes_compute = settings["handler"]["health"].to_string().contains("\"work\"");
+
+    let probes = settings["handler"]["health"].to_string();
+    let has_active_probes = probes.contains("\"work\"") || probes.contains("\"call\"");
+    let has_workers = services.values().any(|it| it["handler"]["from"]["queue"] == service.as_str());
 
     match figure.name {
-        "waited" if settings["queue"].is_object() => !handlers().any(|it| it["from"]["queue"] == service.as_str()),
-        "waited" | "most_waiting" => settings["handler"].is_object() && (probes_compute || probes_call),
-        "leases_expired" => probes_call,
+        "waited" if settings["queue"].is_object() => !has_workers,
+        "waited" | "most_waiting" if has_active_probes => true,
+        "waited" | "most_waiting" | "leases_expired" => is_called_by_probes(services, service),
         "rebalances" => settings["scale"].is_object(),
         _ => false,
     }
