@@ -2,30 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::support::Folder;
+use crate::support::{Folder, SMALL};
 
-/// A run with a warm-up, in which a crash keeps some from being answered.
-const WARM: &str = r#"{
-  "version": 1,
-  "title": "Warm",
-  "seed": 4,
-  "warm_up": "500ms",
-  "duration": "3s",
-  "network": { "latency": { "exponential": { "mean": "3ms" } }, "loss": "3%" },
-  "services": { "store": { "majority_register": { "replicas": 3 } } },
-  "clients": {
-    "shoppers": {
-      "calls": "store",
-      "arrivals": { "poisson": "200/s" },
-      "operations": { "read": 0.5, "write": 0.5 },
-      "timeout": "60ms"
-    }
-  },
-  "faults": [{ "crash": { "where": ["store-0", "store-1"], "at": "200ms", "for": "500ms" } }],
-  "hypothesis": { "always": ["linearizable"] }
-}"#;
+/// Returns the small scenario with a warm-up, in which a crash keeps some requests from being answered.
+fn with_warm_up() -> String {
+    let mut file: Value = serde_json::from_str(SMALL).expect("JSON");
+    file["seed"] = json!(4);
+    file["warm_up"] = json!("500ms");
+    file["duration"] = json!("3s");
+    file["network"] = json!({ "latency": { "exponential": { "mean": "3ms" } }, "loss": "3%" });
+    file["clients"]["shoppers"]["arrivals"] = json!({ "poisson": "200/s" });
+    file["clients"]["shoppers"]["timeout"] = json!("60ms");
+    file["faults"] = json!([{ "crash": { "where": ["store-0", "store-1"], "at": "200ms", "for": "500ms" } }]);
+    file.to_string()
+}
 
 /// The percentage behind some words of a text.
 fn percentage(text: &str, words: &str) -> f64 {
@@ -36,7 +28,7 @@ fn percentage(text: &str, words: &str) -> f64 {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_run_says_one_number_everywhere() {
-    let folder = Folder::new("agreement").with("warm.json", WARM);
+    let folder = Folder::new("agreement").with("warm.json", with_warm_up());
     let story = folder.run("run warm.json --details --out run --report page.html", 0).stdout;
     let sweep = "sweep warm.json --seeds 4..5 --series 250ms --requests --out sweep";
     let summary = folder.run(sweep, 0).stdout;
@@ -79,7 +71,7 @@ fn a_run_says_one_number_everywhere() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_histogram_has_a_tag_where_there_are_several() {
-    let folder = Folder::new("histogram-tags").with("warm.json", WARM);
+    let folder = Folder::new("histogram-tags").with("warm.json", with_warm_up());
     folder.run("sweep warm.json --seeds 0..2 --out one", 0);
     folder.run("sweep warm.json --seeds 0..2 --vary /network/loss=[0,0.01] --out two", 0);
     let tags = |name: &str| {
@@ -93,7 +85,7 @@ fn a_histogram_has_a_tag_where_there_are_several() {
 
 #[test]
 fn rows_that_were_kept_without_a_warm_up_say_nothing_of_it() {
-    let folder = Folder::new("older-rows").with("warm.json", WARM);
+    let folder = Folder::new("older-rows").with("warm.json", with_warm_up());
     folder.run("sweep warm.json --seeds 0..2 --requests --out new", 0);
     let text = folder.read("new/rows.jsonl");
     let without = text.lines().map(|line| {

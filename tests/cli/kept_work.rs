@@ -4,7 +4,7 @@ use std::fs;
 
 use crate::support::{Folder, REFUTED, SMALL};
 
-fn folder_with_scenarios(test: &str) -> Folder {
+pub fn folder_with_scenarios(test: &str) -> Folder {
     Folder::new(test).with("small.json", SMALL).with("lost.json", REFUTED)
 }
 

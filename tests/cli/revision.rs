@@ -3,11 +3,8 @@
 use partita_scenario::SIMULATION_REVISION;
 use serde_json::{Value, json};
 
-use crate::support::{Folder, REFUTED};
-
-fn folder(test: &str) -> Folder {
-    Folder::new(test).with("lost.json", REFUTED)
-}
+use super::kept_work::folder_with_scenarios;
+use crate::support::Folder;
 
 /// Checks a JSON file, or each line of a corpus.
 #[track_caller]
@@ -25,7 +22,7 @@ fn assert_names_revision(folder: &Folder, name: &str) {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_generated_scenario_manifest_and_entry_of_a_corpus_names_the_revision() {
-    let folder = folder("revision-files");
+    let folder = folder_with_scenarios("revision-files");
     let cases: [(&str, i32, &[&str]); 7] = [
         ("run lost.json --out run", 1, &["run/scenario.json", "run/manifest.json"]),
         (
@@ -55,7 +52,7 @@ fn each_generated_scenario_manifest_and_entry_of_a_corpus_names_the_revision() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_finding_of_a_review_names_the_revision() {
-    let folder = folder("revision-findings");
+    let folder = folder_with_scenarios("revision-findings");
     folder.run("weaknesses lost.json --out found", 1);
 
     let index = folder.json("found/findings.index");
@@ -68,7 +65,7 @@ fn each_finding_of_a_review_names_the_revision() {
 
 #[test]
 fn the_header_of_a_trace_names_the_revision() {
-    let folder = folder("revision-traces");
+    let folder = folder_with_scenarios("revision-traces");
     folder.run("run lost.json --no-why --trace binary=t.bin --trace jsonl=t.jsonl", 1);
 
     for lines in [folder.read("t.jsonl"), folder.run("trace t.bin --as jsonl", 0).stdout] {
@@ -89,7 +86,7 @@ fn a_new_file_names_no_revision() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_child_does_not_inherit_the_revision_of_a_generated_base() {
-    let folder = folder("revision-extends");
+    let folder = folder_with_scenarios("revision-extends");
     folder.run("run lost.json --no-why --out run", 1);
     let child = json!({ "version": 1, "title": "A child", "extends": "run/scenario.json" });
     folder.write("child.json", child.to_string()).run("shrink child.json --budget 5 --out shrunk.json", 0);

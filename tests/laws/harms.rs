@@ -5,7 +5,7 @@
 
 mod callers;
 mod contracts;
-mod evidence;
+pub mod evidence;
 mod load;
 mod reads;
 mod state;

@@ -1,16 +1,12 @@
 //! A fault means the same whatever the autoscaler does.
 
-use partita::host::NodeId;
 use partita::scenario::Run;
 use partita_kernel::{Draw, Span, SplitMix64, Time};
 use serde_json::{Value as Json, json};
 
 use super::generator::scaling::swinging_service;
+use super::harms::evidence::is_of;
 use super::{for_all_from, run, traced};
-
-fn is_of_api(run: &Run, node: NodeId) -> bool {
-    run.homes[node.0 as usize].service.as_deref() == Some("api")
-}
 
 fn ready_replicas(run: &Run) -> &[(Time, u64)] {
     &run.gauges.iter().find(|gauge| gauge.name == "ready_replicas" && gauge.of == "api").expect("a gauge").steps
@@ -40,7 +36,7 @@ fn no_replica_gets_an_answer_across_a_cut_of_all() {
         let original = traced(file);
         let load_end = Time::ZERO + Span::from_secs(4);
 
-        for call in original.exchanges.iter().filter(|call| is_of_api(&original, call.caller)) {
+        for call in original.exchanges.iter().filter(|call| is_of(&original, call.caller, "api")) {
             assert!(!matches!(call.ended, Some((at, Ok(_))) if at < load_end), "{call:?}");
         }
         assert_eq!(run(&original.resolved).digest().value(), original.digest().value());

@@ -5,6 +5,7 @@ use partita::kernel::Span;
 use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
+use super::objects::handler;
 use super::{check, figure, of_service, run, scenario, script};
 use crate::support::{self, assert_says};
 
@@ -26,10 +27,6 @@ fn before_db(api: &Json) -> Json {
     json!({ "db": { "handler": { "replicas": 1, "steps": [{ "wait": "98ms" }] } }, "api": api })
 }
 
-fn handler(step: &Json) -> Json {
-    json!({ "handler": { "replicas": 1, "steps": [step] } })
-}
-
 fn four_reads() -> Json {
     json!({ "duration": "3s", "clients": { "operations": script("read", &[1_000; 4]), "guards": [] } })
 }
@@ -37,11 +34,11 @@ fn four_reads() -> Json {
 #[test]
 fn calls_that_wait_for_a_place_count_at_their_replica() {
     let bulkhead = json!([{ "bulkhead": { "max_concurrent": 1, "max_waiting": 9 } }]);
-    let mut short_pool = before_db(&handler(&json!({ "call": "db", "pool": 4 })));
+    let mut short_pool = before_db(&handler(json!([{ "call": "db", "pool": 4 }])));
     short_pool["db"]["host"] = json!({ "max_connections": 1 });
     for api in [
-        handler(&json!({ "call": "db", "pool": 1 })),
-        handler(&json!({ "call": "db", "guards": bulkhead })),
+        handler(json!([{ "call": "db", "pool": 1 }])),
+        handler(json!([{ "call": "db", "guards": bulkhead }])),
         json!({ "cache": { "replicas": 1, "of": "db", "ttl": "1s", "coalesce": false, "guards": bulkhead } }),
     ] {
         let scenario = scenario(&Registry::standard(), &before_db(&api), &four_reads());
@@ -55,13 +52,13 @@ fn calls_that_wait_for_a_place_count_at_their_replica() {
 
 #[test]
 fn a_wait_ends_with_its_timeout_or_its_process() {
-    let with_timeout = handler(&json!({ "call": "db", "pool": 1, "guards": [{ "timeout": "150ms" }] }));
+    let with_timeout = handler(json!([{ "call": "db", "pool": 1, "guards": [{ "timeout": "150ms" }] }]));
     let run_of = |api: &Json, parts: &Json| waits(&run(&before_db(api), parts));
     assert_eq!(run_of(&with_timeout, &four_reads()), [Quantity::Count(3), millis(150), millis(100 + 150 + 150)]);
     let mut parts = four_reads();
     parts["faults"] = json!([{ "crash": { "where": ["api-0"], "at": "1051ms" } }]);
     assert_eq!(
-        run_of(&handler(&json!({ "call": "db", "pool": 1 })), &parts),
+        run_of(&handler(json!([{ "call": "db", "pool": 1 }])), &parts),
         [Quantity::Count(3), millis(50), millis(150)]
     );
 }
@@ -69,7 +66,7 @@ fn a_wait_ends_with_its_timeout_or_its_process() {
 #[test]
 fn backoff_and_the_delay_of_a_hedge_are_no_waits() {
     let guards = json!([{ "retry": { "attempts": 3 } }, { "hedge": { "after": "20ms" } }, { "timeout": "50ms" }]);
-    let run = run(&before_db(&handler(&json!({ "call": "db", "guards": guards }))), &four_reads());
+    let run = run(&before_db(&handler(json!([{ "call": "db", "guards": guards }]))), &four_reads());
     assert_eq!(waits(&run), [Quantity::Count(0), millis(0), millis(0)]);
 }
 
@@ -79,7 +76,7 @@ fn requests_that_wait_for_a_lock_count() {
     let locked =
         |max_wait| json!({ "locked": { "by": "locks", "max_wait": max_wait, "steps": [{ "wait": "200ms" }] } });
     for (max_wait, expected) in [("10s", 0.59..0.75), ("100ms", 0.08..0.12)] {
-        let run = run(&json!({ "locks": { "lock": {} }, "api": handler(&locked(max_wait)) }), &four_reads());
+        let run = run(&json!({ "locks": { "lock": {} }, "api": handler(json!([locked(max_wait)])) }), &four_reads());
         assert_eq!(waits(&run)[0], Quantity::Count(3));
         assert!(expected.contains(&waited(&run)), "{max_wait}: {}", waited(&run));
     }
@@ -164,7 +161,7 @@ fn an_idle_end_does_not_dilute_busy_into_a_pass() {
     for arrivals in [log, json!({ "schedule": { "rates": rates, "spacing": "constant" } })] {
         for ((at_most, expected), each) in cases.into_iter().flat_map(|case| [(case, false), (case, true)]) {
             let file = json!({
-                "version": 1, "title": "A burst", "duration": "5s", "services": before_db(&handler(&json!({ "work": "80ms" }))),
+                "version": 1, "title": "A burst", "duration": "5s", "services": before_db(&handler(json!([{ "work": "80ms" }]))),
                 "clients": { "users": client("api", arrivals.clone()), "monitor": client("db", json!({ "constant": "1/s" })) },
                 "hypothesis": { "always": [{ "busy": { "at_most": at_most, "each": each } }] },
             });
