@@ -121,15 +121,15 @@ fn changes_when_idle(file: &Json, figure: &Figure) -> bool {
     let Subject::Service(service) = &figure.subject else { return false };
     let services = file["services"].as_object().expect("a map");
     let settings = &file["services"][service];
-
+    let is_probed = is_called_by_probes(services, service);
     let probes = settings["handler"]["health"].to_string();
     let has_active_probes = probes.contains("\"work\"") || probes.contains("\"call\"");
     let has_workers = services.values().any(|it| it["handler"]["from"]["queue"] == service.as_str());
 
     match figure.name {
         "waited" if settings["queue"].is_object() => !has_workers,
-        "waited" | "most_waiting" if has_active_probes => true,
-        "waited" | "most_waiting" | "leases_expired" => is_called_by_probes(services, service),
+        "waited" | "most_waiting" => settings["handler"].is_object() && (has_active_probes || is_probed),
+        "leases_expired" => is_probed,
         "rebalances" => settings["scale"].is_object(),
         _ => false,
     }
