@@ -8,6 +8,7 @@ mod isolation;
 mod limits;
 mod load;
 mod state;
+mod traits;
 mod versions;
 
 use super::any_model::AnyModel;
@@ -333,8 +334,7 @@ impl Expectation {
 
 impl Finding {
     /// Judges an expectation in a phase of the run. Lost writes and bad reads count in the phase of their intended start;
-    /// [`Phase::Always`] covers the whole history, including warm-up. If availability or latency misses its target before the
-    /// first fault, the result is inconclusive rather than refuted: the steady state that the hypothesis assumes never held.
+    /// [`Phase::Always`] covers the whole history, including warm-up. The finding is not [decided](Self::decide) yet.
     pub fn of(expectation: &Expectation, phase: Phase, evidence: &Evidence<'_>) -> Self {
         Self::of_final_state(expectation, phase, evidence, &LiveReplicas::from_reports(evidence.replicas))
     }

@@ -1,27 +1,32 @@
 //! Findings: the results of checkers as typed values. Their sentences keep their numbers and names until a report prints them.
+//!
+//! This module knows no checker. [`decision`] turns what a checker has measured into the verdict.
+
+pub mod decision;
 mod harm;
-mod measure;
 mod omission;
 mod order;
 mod parts;
-mod text;
+mod prefix;
 mod traits;
 mod violations;
+mod witness;
 
-use partita_host::Key;
-use partita_kernel::Time;
+use partita_load::History;
 
-use crate::verdict::{Class, Prefix, Verdict};
+use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
+use decision::{Decision, Doubt, Facts, StuckCall};
 
+pub use crate::measure::{ALL_DECIMALS, Limit, Measure, Number};
 pub use crate::text;
+pub use crate::text::{OperationMention, Piece, Text};
 pub use harm::{HarmKind, HarmedItem};
-pub use measure::{ALL_DECIMALS, Limit, Measure, Number};
-pub use omission::{Omission, Reason};
-pub use order::OutdatedRead;
-pub use text::{OperationMention, Piece, Text};
+pub use omission::{Direction, Omission, Reason};
+pub use prefix::Prefix;
 pub use traits::{CheckTraits, Finality};
 pub use violations::Violations;
+pub use witness::{Link, OutdatedRead, Witness};
 
 /// The result of one check.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -34,6 +39,7 @@ pub struct Finding {
     pub phase: Phase,
     /// The window in words, if it is only a part of the phase: `from 5s into the faults`.
     pub window: Option<Text>,
+    /// What the checker has measured, until [`Self::decide`] makes it the verdict.
     pub verdict: Verdict,
     /// The measured value, or `None` if the result is not a quantity.
     pub measured: Option<Number>,
@@ -81,95 +87,6 @@ pub struct UnservedDemand {
     pub is_of_closed_loop: bool,
     /// Whether the subject is a service. Its degraded answers are listed, because no other part of a report may show them.
     pub is_of_service: bool,
-}
-
-/// The evidence of a finding. Operations are indices into the history.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Witness {
-    /// The kind of violation, if the expectation has several.
-    pub anomaly: Option<String>,
-    /// The operations that show the violation, the clearest first.
-    pub operations: Vec<usize>,
-    /// The relations between these operations, if a drawing can show them. The links of a cycle are in cycle order.
-    pub links: Vec<Link>,
-    /// All items that a refuted check has counted, if it counts requests or writes.
-    pub harmed: Vec<HarmedItem>,
-    /// The operations that play a special part in the anomaly, each with a word for it, such as `doubled`.
-    pub parts: Vec<(usize, &'static str)>,
-    /// What the replicas hold at the end, if that is a part of the evidence and no link has it; otherwise empty.
-    pub final_state: Text,
-    /// The stalest reads, each with the write that it missed.
-    pub stale_reads: Vec<OutdatedRead>,
-    /// The longest valid prefix of an object that is not linearizable.
-    pub prefix: Option<Prefix>,
-    /// The number of acknowledged writes that had not reached their store at the end, if the expectation is refuted.
-    pub late_writes: u64,
-    /// The number of operations that count as unanswered because they never got a session.
-    pub never_started: u64,
-    /// The times at which the first and the last unanswered or late operation were due, if all of them started.
-    pub failures_due: Option<(Time, Time)>,
-}
-
-impl Witness {
-    /// Renumbers the operations of the witness for another history, in which they have these `places`. Operations without a place
-    /// are left out.
-    #[must_use]
-    pub fn renumbered(self, places: &[Option<usize>]) -> Self {
-        let operations = |all: Vec<usize>| all.into_iter().filter_map(|operation| places[operation]).collect();
-        let link = |link: Link| {
-            let to = if let Some(to) = link.to { Some(places[to]?) } else { None };
-            Some(Link { from: places[link.from]?, to, ..link })
-        };
-        let prefix = |prefix: Prefix| Prefix {
-            linearized: operations(prefix.linearized),
-            stuck: prefix.stuck.into_iter().filter_map(|(operation, why)| Some((places[operation]?, why))).collect(),
-            ..prefix
-        };
-        Self {
-            operations: operations(self.operations),
-            harmed: self
-                .harmed
-                .iter()
-                .map(|it| HarmedItem { operation: it.operation.and_then(|index| places[index]), ..*it })
-                .collect(),
-            links: self.links.into_iter().filter_map(link).collect(),
-            parts: self.parts.iter().filter_map(|&(operation, part)| Some((places[operation]?, part))).collect(),
-            stale_reads: self
-                .stale_reads
-                .iter()
-                .filter_map(|it| Some(OutdatedRead { read: places[it.read]?, newer: places[it.newer]? }))
-                .collect(),
-            prefix: self.prefix.map(prefix),
-            ..self
-        }
-    }
-}
-
-/// A relation between two operations that show a violation.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Link {
-    /// The source operation, as an index into the history.
-    pub from: usize,
-    /// The target operation; `None` stands for the final state of the replicas.
-    pub to: Option<usize>,
-    /// `ww`, `wr` or `rw` for a dependency of transactions (Adya 1999, section 3.1), `session` or `realtime` for an
-    /// order that they must keep, `lost` from an acknowledged write to what shows that it is gone.
-    pub kind: &'static str,
-    /// The object that the link concerns, if any.
-    pub key: Option<Key>,
-    /// A sentence that describes the link.
-    pub words: Text,
-    /// The values that the replicas hold at the end, if those show that a write is lost; otherwise empty.
-    pub final_state: Text,
-    /// Whether `from` only stands for one of several writes that cannot be told apart, such as additions. It may itself have survived.
-    pub is_representative: bool,
-}
-
-impl Link {
-    /// Creates a link between two operations.
-    pub(crate) fn between(from: usize, to: usize, kind: &'static str, key: Option<Key>, words: Text) -> Self {
-        Self { from, to: Some(to), kind, key, words, final_state: Text::default(), is_representative: false }
-    }
 }
 
 impl Finding {
@@ -239,25 +156,54 @@ impl Finding {
         self
     }
 
-    /// Applies the omissions to the verdict: a check with a [doubt](Omission::is_doubt) does not hold. The finding of each expectation
-    /// passes through here.
-    pub fn weigh_doubts(&mut self) {
+    /// Returns the doubts among the omissions.
+    pub fn doubts(&self) -> impl Iterator<Item = Doubt> {
+        self.not_judged.iter().filter_map(Doubt::of_omission)
+    }
+
+    /// Gives a finding the verdict of [`decision::decide`], with the words for it. Nothing else changes a verdict once it is measured.
+    pub fn decide(&mut self, doubts: &[Doubt], stuck_call: Option<&StuckCall>) -> Decision {
+        let decision = decision::decide(&Facts { measured: self.verdict, phase: self.phase, doubts, stuck_call });
         if self.is_refuted() {
             self.not_judged.iter_mut().for_each(|it| it.could_change_verdict &= it.reason.may_acquit());
         }
 
-        if let Some(doubt) = self.not_judged.iter().find(|omission| omission.is_doubt())
-            && self.verdict == Verdict::Holds
-        {
-            self.verdict = Verdict::Inconclusive;
-            self.is_doubted = true;
-            if self.measured.is_none() {
-                self.observed = Text::from("undecided");
+        match decision {
+            Decision::AsMeasured(_) => {}
+            Decision::NoSteadyState => self.explanation = text!("The steady state never held. {}", &self.explanation),
+            Decision::Doubted(place) => self.explain_doubt(&doubts[place]),
+            Decision::Stuck | Decision::StuckUnderFault => {
+                self.explain_stuck_call(stuck_call.expect("only a stuck call leads to this decision"));
             }
-            self.explanation =
-                text!("The verdict depends on {}.", &doubt.words).then(doubt.reason.advice().map(Text::from));
-            self.further_explanations.clear();
-            self.witness = Witness::default();
+        }
+        self.verdict = decision.verdict();
+
+        assert!(self.verdict != Verdict::Holds || doubts.iter().all(|doubt| doubt.direction == Direction::Acquit));
+        decision
+    }
+
+    fn explain_doubt(&mut self, doubt: &Doubt) {
+        self.is_doubted = doubt.reason.is_some();
+        if self.is_doubted && self.measured.is_none() {
+            self.observed = Text::from("undecided");
+        }
+        self.explanation = doubt.explanation.clone();
+        self.further_explanations.clear();
+        self.witness = Witness::default();
+    }
+
+    fn explain_stuck_call(&mut self, stuck_call: &StuckCall) {
+        self.observed = text!("{} stuck", Text::count(stuck_call.count, "call"));
+        self.measured = None;
+        self.limit = None;
+        self.not_judged.iter_mut().for_each(|omission| omission.could_change_verdict = false);
+        self.further_explanations.clear();
+        self.explanation = stuck_call.cause.clone();
+
+        if stuck_call.have_faults_healed {
+            self.witness.anomaly = Some(StuckCall::ANOMALY.to_owned());
+        } else {
+            self.explanation = self.explanation.clone().then("The faults have not healed, so they may be to blame.");
         }
     }
 
@@ -274,6 +220,15 @@ impl Finding {
         self
     }
 
+    /// Adds counted operations to the witness, if the finding is refuted.
+    #[must_use]
+    pub fn harming(mut self, kind: HarmKind, history: &History, operations: impl IntoIterator<Item = usize>) -> Self {
+        if self.is_refuted() {
+            self.witness.harmed.extend(operations.into_iter().map(|index| HarmedItem::new(kind, history, index)));
+        }
+        self
+    }
+
     #[must_use]
     pub fn with_links(mut self, links: impl IntoIterator<Item = Link>) -> Self {
         self.witness.links.extend(links);
@@ -286,19 +241,10 @@ impl Finding {
         self
     }
 
-    /// Names the finding. Poor availability or latency before the first fault becomes inconclusive, because a hypothesis
-    /// presupposes a steady state.
+    /// Names the finding.
     #[must_use]
     pub fn of_check(self, check: &str, phase: Phase, expected: impl Into<Text>) -> Self {
-        let named = Self { check: check.to_owned(), phase, expected: expected.into(), ..self };
-        match (phase, named.verdict) {
-            (Phase::Before, Verdict::Refuted(Class::Availability | Class::Latency)) => Self {
-                verdict: Verdict::Inconclusive,
-                explanation: text!("The steady state never held. {}", named.explanation),
-                ..named
-            },
-            _ => named,
-        }
+        Self { check: check.to_owned(), phase, expected: expected.into(), ..self }
     }
 
     #[must_use]
@@ -306,9 +252,9 @@ impl Finding {
         Self { subject, ..self }
     }
 
-    /// Returns an inconclusive finding with the same measurement and no witness.
+    /// Returns the result of a checker that had nothing to test: the same measurement, without a witness.
     #[must_use]
-    pub fn untested(self, reason: impl Into<Text>) -> Self {
+    pub(crate) fn untested(self, reason: impl Into<Text>) -> Self {
         Self { verdict: Verdict::Inconclusive, explanation: reason.into(), witness: Witness::default(), ..self }
     }
 

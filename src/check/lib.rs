@@ -22,6 +22,7 @@ pub mod finding;
 mod growing;
 mod linearizable;
 mod liveness;
+mod measure;
 mod metrics;
 mod model;
 mod models;
@@ -32,6 +33,7 @@ mod series;
 mod staleness;
 #[cfg(test)]
 mod testing;
+mod text;
 pub mod transactions;
 mod vacuity;
 mod verdict;
@@ -56,13 +58,15 @@ pub use figures::{
     performance_figures, served_by_phase, service_figures,
 };
 pub use final_state::{LiveReplicas, Replica};
+pub use finding::Prefix;
 pub use growing::GrowOnly;
 pub use linearizable::{
     Budget, Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,
     sequential,
 };
 pub use liveness::{Recovery, probes};
-pub use metrics::{BILLION, Metrics, Quantiles};
+pub use measure::BILLION;
+pub use metrics::{Metrics, Quantiles};
 pub use model::{Decision, Model, Register, StateEffect};
 pub use models::{
     Counter, Fenced, FencedLock, Holder, KeyValue, MultiRegister, Mutex, QueueModel, Queued, Registers, StoredText,
@@ -71,5 +75,5 @@ pub use roles::{Declared, LEADER, RoleLimit, Together};
 pub use sentence::{by_number, count as counted};
 pub use series::{Histogram, Slice, Traffic, greatest, histogram, series, traffic};
 pub use staleness::{Freshness, StaleRead, freshness, stale_reads};
-pub use verdict::{Class, Prefix, Verdict};
+pub use verdict::{Class, Verdict};
 pub use window::{Interval, Phase, Windows};

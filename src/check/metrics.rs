@@ -2,12 +2,10 @@
 
 use std::borrow::Cow;
 
+use super::measure::BILLION;
 use super::window::{Phase, Windows};
 use partita_kernel::Span;
 use partita_load::{Counted, History, Latencies, LatencyCounter, Outcome};
-
-/// The denominator of all ratios: 99.9% is 999,000,000.
-pub const BILLION: u64 = 1_000_000_000;
 
 /// The outcomes of the operations that were meant to start in one window.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

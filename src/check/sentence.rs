@@ -5,7 +5,8 @@ use std::fmt::Display;
 use partita_host::{Request, Value};
 use partita_load::{History, Operation, Outcome};
 
-use crate::finding::{OperationMention, Piece, Text, text};
+use crate::text;
+use crate::text::{OperationMention, Piece, Text};
 
 /// Describes one operation, with its id, values and times: `shoppers-17 reads 4 (12s to 12.1s)`.
 pub(super) fn clause(history: &History, index: usize) -> Text {

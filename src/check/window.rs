@@ -4,7 +4,8 @@ use std::fmt;
 
 use partita_kernel::{Arrange, Span, Time};
 
-use crate::finding::{Text, text};
+use crate::text;
+use crate::text::Text;
 
 /// The part of a run to which an expectation applies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -67,6 +68,16 @@ impl Interval {
     #[inline]
     pub fn contains(self, time: Time) -> bool {
         self.start <= time && time < self.end
+    }
+
+    pub const fn length(self) -> Span {
+        self.end.since(self.start)
+    }
+
+    /// Returns the parts of this interval that lie in others, which are disjoint and in order.
+    pub fn parts_in(self, others: &[Self]) -> impl Iterator<Item = Self> {
+        let later = &others[others.partition_point(|other| other.end <= self.start)..];
+        later.iter().map(move |&other| self.clip(other)).take_while(|part| !part.is_empty())
     }
 
     fn clip(self, within: Self) -> Self {
@@ -153,16 +164,26 @@ impl Windows {
     /// Returns these windows with the last interval of a phase prolonged until an instant.
     pub fn prolonged(&self, phase: Phase, until: Time) -> Self {
         let mut windows = self.clone();
-        let intervals = match phase {
-            Phase::Before => &mut windows.before,
-            Phase::During => &mut windows.during,
-            Phase::After => &mut windows.after,
-            Phase::Always => &mut windows.always,
-        };
-        if let Some(last) = intervals.last_mut() {
+        if let Some(last) = windows.of_mut(phase).last_mut() {
             last.end = last.end.max(until);
         }
         windows
+    }
+
+    /// Returns these windows with only the instants of a phase that lie in `parts`, which are disjoint and in order.
+    pub fn restricted(&self, phase: Phase, parts: &[Interval]) -> Self {
+        let mut windows = self.clone();
+        *windows.of_mut(phase) = parts.iter().flat_map(|part| part.parts_in(self.of(phase))).collect();
+        windows
+    }
+
+    const fn of_mut(&mut self, phase: Phase) -> &mut Vec<Interval> {
+        match phase {
+            Phase::Before => &mut self.before,
+            Phase::During => &mut self.during,
+            Phase::After => &mut self.after,
+            Phase::Always => &mut self.always,
+        }
     }
 
     /// Whether the instant belongs to the phase.

@@ -4,11 +4,12 @@ use partita_host::Key;
 
 use super::{Evidence, NAMED, untested};
 use crate::consistency::{Consistency, Consistent};
+use crate::finding::Prefix;
 use crate::finding::{Finding, Text, Witness, text};
 use crate::linearizable::{Linearizability, Refutation, linearizes};
 use crate::sentence::by_number;
 use crate::vacuity::could_see_a_foreign_write;
-use crate::verdict::{Class, Prefix};
+use crate::verdict::Class;
 
 /// Returns the finding on a refutation that the service's own order of operations disproves.
 pub(super) fn checker_bug(claim: Text, explanation: Text) -> Finding {

@@ -2,7 +2,8 @@
 
 use super::super::final_state::LiveReplicas;
 use super::super::finding::{Finding, HarmKind, HarmedItem, Measure, Omission, Reason, Text, text};
-use super::super::metrics::{BILLION, share_of};
+use super::super::measure::BILLION;
+use super::super::metrics::share_of;
 use super::super::sentence::{by_number, clause};
 use super::super::verdict::{Class, Verdict};
 use super::super::window::Phase;

@@ -39,7 +39,7 @@ impl Expectation {
     /// Judges the expectation, and weighs the doubts as the judge of a run does.
     pub(super) fn judge(&self, phase: Phase, evidence: &Evidence<'_>) -> Finding {
         let mut finding = Finding::of(self, phase, evidence);
-        finding.weigh_doubts();
+        finding.decide(&Vec::from_iter(finding.doubts()), None);
         finding
     }
 }

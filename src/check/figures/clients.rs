@@ -188,7 +188,7 @@ fn served(subject: &Subject, metrics: &Metrics, overdue: usize) -> [Figure; 6] {
 mod tests {
 
     use super::*;
-    use crate::metrics::BILLION;
+    use crate::measure::BILLION;
     use crate::testing::history;
     use crate::window::Interval;
 

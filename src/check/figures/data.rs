@@ -5,7 +5,7 @@ use partita_load::History;
 
 use super::{Figure, Population, Quantity, Subject, performance};
 use crate::conflicts::conflicting_reads;
-use crate::metrics::BILLION;
+use crate::measure::BILLION;
 use crate::staleness::{Freshness, freshness};
 
 /// The share of reads that must see a write at the time that `t_visibility_p999` reports.

@@ -7,7 +7,8 @@ use partita_load::{Counted, FoldedGroup, History, Latencies, LatencyCounter, Ope
 
 use super::catalog::LATENCIES_BY_KIND;
 use super::{Figure, Population, Quantity, Subject};
-use crate::metrics::{BILLION, Metrics, share_of};
+use crate::measure::BILLION;
+use crate::metrics::{Metrics, share_of};
 use crate::staleness::Freshness;
 use crate::window::{Interval, Phase, Windows};
 

@@ -3,8 +3,6 @@
 use partita_kernel::Time;
 use partita_load::History;
 
-use super::Finding;
-
 /// One request or write that counts against an expectation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct HarmedItem {
@@ -34,16 +32,5 @@ pub enum HarmKind {
 impl HarmedItem {
     pub fn new(kind: HarmKind, history: &History, operation: usize) -> Self {
         Self { kind, operation: Some(operation), at: history.operations[operation].completed }
-    }
-}
-
-impl Finding {
-    /// Adds counted operations to the witness, if the finding is refuted.
-    #[must_use]
-    pub fn harming(mut self, kind: HarmKind, history: &History, operations: impl IntoIterator<Item = usize>) -> Self {
-        if self.is_refuted() {
-            self.witness.harmed.extend(operations.into_iter().map(|index| HarmedItem::new(kind, history, index)));
-        }
-        self
     }
 }

@@ -3,7 +3,7 @@
 //! An omitted item is either outside the claim or undecided. A check whose undecided items could refute it is inconclusive. So a new
 //! reason has to choose its side, and no check can print a doubt and pass.
 
-use super::text::Text;
+use crate::text::Text;
 
 /// A part of a check's population that the verdict does not cover, or a fact that the measured value hides.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -76,6 +76,19 @@ pub enum Reason {
     LaterAbandoned,
     StaleCopy,
     IdleEnd,
+    Overload,
+    UnsentLoad,
+    ColdCache,
+}
+
+/// The way in which a doubt could change a verdict.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Direction {
+    /// A check that holds might have failed.
+    Refute,
+    /// A check that has failed might have held.
+    Acquit,
+    Both,
 }
 
 enum Side {
@@ -135,6 +148,9 @@ impl Reason {
             Self::LaterAbandoned => ("later_abandoned", Side::Undecided),
             Self::StaleCopy => ("stale_copy", Side::Undecided),
             Self::IdleEnd => ("idle_end", Side::Undecided),
+            Self::Overload => ("overload", Side::Undecided),
+            Self::UnsentLoad => ("unsent_load", Side::Undecided),
+            Self::ColdCache => ("cold_cache", Side::Undecided),
         }
     }
 
@@ -147,9 +163,38 @@ impl Reason {
         matches!(self.definition().1, Side::Undecided)
     }
 
-    /// Whether the items are requests that might have succeeded, and so might have saved a refuted share.
+    /// Returns the way in which undecided items could change a verdict.
+    pub(super) const fn direction(self) -> Direction {
+        match self {
+            // More work can lift a count above its lower bound, or bring a missing notice.
+            Self::LaterDeadLetter | Self::LaterAbandoned => Direction::Both,
+            Self::ColdCache => Direction::Acquit,
+            _ => Direction::Refute,
+        }
+    }
+
+    /// Whether the items might have saved a refuted check. Requests that might have succeeded are listed under a refutation, but only
+    /// the [direction](Self::direction) lifts one.
     pub(super) const fn may_acquit(self) -> bool {
         matches!(self, Self::NoSession | Self::ClientDown | Self::OwnLimit)
+            || !matches!(self.direction(), Direction::Refute)
+    }
+
+    /// Whether the check has waited for work that did not end.
+    pub(super) const fn awaits_work(self) -> bool {
+        matches!(
+            self,
+            Self::StillWaiting
+                | Self::RedeliveryPending
+                | Self::LaterDeadLetter
+                | Self::LaterAbandoned
+                | Self::CutShort
+        )
+    }
+
+    /// Whether the count of an omission is one of requests, writes or other items. The other reasons concern the load as a whole.
+    pub const fn counts_items(self) -> bool {
+        !matches!(self, Self::IdleEnd | Self::Overload | Self::UnsentLoad)
     }
 
     /// Returns a sentence on how a user can get a decision.
@@ -163,7 +208,17 @@ impl Reason {
             }
             Self::NoAnswer => "A longer `settle` gives late answers time to arrive.",
             Self::StaleCopy => "A `duration` well above the limit decides it.",
-            Self::IdleEnd => "Shorten `duration` to that time, or let the load of that client go on.",
+            Self::IdleEnd => {
+                "To judge that time alone, set `warm_up` and `duration` to it, or let its load last for the whole run."
+            }
+            Self::Overload => {
+                "Add capacity, or lengthen `duration` to see the harm. If the load is meant to end, let a `schedule` or the log end \
+                 before `duration` does."
+            }
+            Self::UnsentLoad => {
+                "Lengthen `duration` to include it. To leave it out on purpose, give a log a `for`, or remove those rates of a schedule."
+            }
+            Self::ColdCache => "Give the run a `warm_up` of at least the `ttl`, and a `duration` well beyond it.",
             Self::Expired => "Keep the messages for longer, or judge `lost_writes`.",
             Self::KindOfObject => "Use each key for one kind of object, and `counter_bounds` for counters.",
             Self::OutdatedByClock => "The expectation `stale_reads` shows whether clients notice.",

@@ -3,18 +3,11 @@
 use partita_host::{Request, Value};
 use partita_load::{History, Operation, Outcome};
 
-use super::Witness;
+use super::witness::{OutdatedRead, Witness};
 use crate::precedence::precedes;
 
 /// The largest witness in which an outdated read is looked for.
 const FEW_OPERATIONS: usize = 16;
-
-/// A read, and an operation that had written or returned a newer value before the read began.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct OutdatedRead {
-    pub read: usize,
-    pub newer: usize,
-}
 
 impl Witness {
     /// Returns the pairs of operations of which the first had ended when the second began, without those that follow from others.

@@ -3,7 +3,7 @@
 use partita_host::{Request, Value};
 use partita_load::{History, Operation, Outcome};
 
-use super::Witness;
+use super::witness::Witness;
 use crate::precedence::precedes;
 
 impl Witness {

@@ -1,7 +1,5 @@
 //! The properties of a check that searches and reports need, so that none of them keeps a list of names.
 
-use crate::expectation::Expectation;
-
 /// The properties that all findings of one expectation share. The default assumes nothing, and applies to users' own checks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct CheckTraits {
@@ -27,44 +25,5 @@ pub enum Finality {
 impl From<Finality> for CheckTraits {
     fn from(finality: Finality) -> Self {
         Self { finality, ..Self::default() }
-    }
-}
-
-impl From<&Expectation> for CheckTraits {
-    fn from(expectation: &Expectation) -> Self {
-        let counted = |name, finality: Finality| Self { counted_as: Some(name), ..finality.into() };
-
-        match expectation {
-            Expectation::LostWrites { .. } => counted("lost_writes", Finality::ProvenByEpilogue),
-            Expectation::Doubled { .. } => counted("doubled_writes", Finality::ProvenByEpilogue),
-            Expectation::StaleReads { .. } => counted("stale_reads", Finality::Irrevocable),
-            Expectation::Resurrected { .. } => counted("resurrected_values", Finality::Revocable),
-            Expectation::InRole(_) => Self { is_measured_in_words: true, ..Finality::Irrevocable.into() },
-            Expectation::Age { .. }
-            | Expectation::ConflictingReads { .. }
-            | Expectation::Consistent(_)
-            | Expectation::CounterBounds { .. }
-            | Expectation::Invariants
-            | Expectation::Isolation { .. }
-            | Expectation::Linearizable
-            | Expectation::MutualExclusion
-            | Expectation::OneLeaderPerEpoch
-            | Expectation::TVisibility { .. }
-            | Expectation::UniqueIds
-            | Expectation::VersionsBehind { .. } => Finality::Irrevocable.into(),
-            Expectation::Attempts { .. }
-            | Expectation::Availability { .. }
-            | Expectation::Busy { .. }
-            | Expectation::Convergence
-            | Expectation::Degraded { .. }
-            | Expectation::Hits { .. }
-            | Expectation::Latency { .. }
-            | Expectation::Liveness { .. }
-            | Expectation::Notified { .. }
-            | Expectation::Queue(_)
-            | Expectation::Waited { .. }
-            | Expectation::Waiting { .. }
-            | Expectation::Wasted { .. } => Self::default(),
-        }
     }
 }

@@ -1,7 +1,8 @@
 //! The violations whose counts add up over the endpoints, stores and shards of a service.
 
-use super::{Text, text};
 use crate::sentence::by_number;
+use crate::text;
+use crate::text::Text;
 
 /// A kind of violation that a check counts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use partita_check::finding::{Finality, Finding, FindingSubject, Text, text};
+use partita_check::finding::decision::Doubt;
+use partita_check::finding::{Direction, Finality, Finding, FindingSubject, Text, text};
 use partita_check::{Class, Phase, Verdict};
 use partita_fault::FaultReport;
 use partita_host::{End, Point};
@@ -109,38 +110,50 @@ pub(crate) fn lost_failure(run: &FinishedRun<'_>) -> Option<Finding> {
 }
 
 /// Says in a finding what its window leaves out, or why that window is empty.
-pub(crate) fn account_for_window(run: &FinishedRun<'_>, finding: &mut Finding) {
+pub(crate) fn describe_window(run: &FinishedRun<'_>, finding: &mut Finding) {
     let phase = finding.phase;
     if run.windows.starts_late(phase) {
         finding.window = Some(run.windows.words(phase));
     }
-
-    if let Some(reaction) = run.windows.reaction_in(phase) {
+    if run.windows.reaction_in(phase).is_some() {
         finding.expected = text!("{}, {}", &finding.expected, run.windows.words(phase));
-
-        // A limit on a maximum, such as `waiting`, would hold in an empty window.
-        if run.windows.of(phase).is_empty() && !finding.is_refuted() {
-            let says = text!(
-                "No fault lasted beyond the {} of \"within\" while the load was measured. Lengthen the fault, or the run.",
-                reaction
-            );
-            *finding = finding.clone().untested(says);
-        }
     }
 
+    if finding.verdict == Verdict::Inconclusive
+        && let Some(reason) = lack_of_faults(run, phase).or_else(|| lack_of_time_to_react(run, phase))
+    {
+        finding.explanation = reason;
+    }
+}
+
+/// Returns the doubt about a window that the run has not reached. A limit on a maximum, such as `waiting`, holds in an empty window.
+pub(crate) fn missing_window(run: &FinishedRun<'_>, phase: Phase) -> Option<Doubt> {
     // A recovery from the earlier faults says nothing about the last one.
-    let lacks_last_window = run.reported_windows.of(phase).is_empty() && !run.windows.of(phase).is_empty();
-    if lacks_last_window && finding.verdict == Verdict::Holds {
-        *finding =
-            finding.clone().untested("The load ended before the deadline of the last fault. Lengthen the run.");
+    if run.reported_windows.of(phase).is_empty() && !run.windows.of(phase).is_empty() {
+        let says = "The load ended before the deadline of the last fault. Lengthen the run.";
+        return Some(Doubt::new(Direction::Refute, says));
     }
 
-    let needs_faults = matches!(phase, Phase::During | Phase::After);
-    if needs_faults && !run.scenario.plans_faults() && finding.verdict == Verdict::Inconclusive {
-        finding.explanation = text!(
+    let says = lack_of_time_to_react(run, phase)?;
+    Some(Doubt::new(Direction::Refute, lack_of_faults(run, phase).unwrap_or(says)))
+}
+
+fn lack_of_faults(run: &FinishedRun<'_>, phase: Phase) -> Option<Text> {
+    (matches!(phase, Phase::During | Phase::After) && !run.scenario.plans_faults()).then(|| {
+        text!(
             "The scenario has no faults, so this goal was not tested. The command `weaknesses` tests it with faults of its own."
-        );
-    }
+        )
+    })
+}
+
+fn lack_of_time_to_react(run: &FinishedRun<'_>, phase: Phase) -> Option<Text> {
+    let reaction = run.windows.reaction_in(phase)?;
+    run.windows.of(phase).is_empty().then(|| {
+        text!(
+            "No fault lasted beyond the {} of \"within\" while the load was measured. Lengthen the fault, or the run.",
+            reaction
+        )
+    })
 }
 
 /// Returns the finding of a deep run that had no fault to draw, or nothing to check.

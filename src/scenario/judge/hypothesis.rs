@@ -9,16 +9,14 @@ use crate::judge::age::judge_against_store;
 use crate::judge::agreement::Comparison;
 use crate::judge::assertions::judge_assertions;
 use crate::judge::deadlines::{in_each_window, with_missed_deadline};
-use crate::judge::later_evidence::unfollowed_faults;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
 use crate::judge::scripts::judge_script;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::server_errors::with_server_errors;
 use crate::judge::shared_objects::judge_together;
-use crate::judge::stuck_calls::account_for_stuck_calls;
-use crate::judge::test_commands::{account_for_own_failures, judge_test};
-use crate::judge::unfinished_work::account_for_unfinished_work;
+use crate::judge::test_commands::{judge_test, own_failure};
+use crate::judge::verdicts::decided;
 use crate::judge::{accounts, completeness, exits, observations};
 use crate::model::descriptor::{JudgedBy, WorkEffect};
 use crate::model::hypothesis::Clause;
@@ -39,86 +37,93 @@ pub(crate) struct Judgement {
 /// Judges every expectation, and then whether the run has tested them.
 pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> Judgement {
     if let Some(finding) = completeness::interruption(run) {
-        return Judgement { judged: vec![finding.into()], ..Judgement::default() };
+        return Judgement { judged: vec![automatic(finding)], ..Judgement::default() };
     }
     let scenario = run.scenario;
-    let mut judged = Vec::new();
-    let mut expectations = Vec::new();
     let clauses = scenario.hypothesis.clauses();
     let stated = clauses.len() - scenario.context.audit_checks;
-    let mut is_linearizable = false;
-    for (place, clause) in clauses.iter().enumerate() {
-        let earlier = judged.len();
-        let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
-        match &clause.what.judged_by {
-            // An audit looks only for refutations. A linearizable history has no weaker anomaly, and that search takes quadratic time.
-            JudgedBy::EachService(it @ Expectation::Consistent(_)) if is_linearizable => {
-                debug_assert!(
-                    judge_services(services, (phase, it), subject).iter().all(|it| !it.finding.is_refuted())
-                );
-            }
-            JudgedBy::EachService(it) => {
-                judged.extend(judge_services(services, (phase, it), subject));
-                judged.extend(judge_followers(run, services, clause, it));
-            }
-            JudgedBy::AgainstStore(it, store) => {
-                judged.push(judge_against_store(run, services, (phase, it), subject, store.as_deref()));
-            }
-            JudgedBy::Callers(it) => judged.push(judge_callers_undiluted(run, it, clause)),
-            JudgedBy::Stores(comparison) => {
-                judged.push(Comparison::new(run, clause, comparison).judge(clause));
-            }
-            JudgedBy::Script(name) => judged.push(judge_script(run, clause, &name.value).into()),
-            JudgedBy::Test(_) => judged.push(judge_test(run, clause).into()),
-            JudgedBy::Assertions => judged.push(judge_assertions(run, clause).into()),
-            JudgedBy::Exits(limit) => judged.push(exits::judge_exits(run, clause, limit.value).into()),
-            JudgedBy::Observations(judge) => judged.push(in_each_window(run, clause, |windows| {
-                observations::assess(run, services, clause, &**judge, windows)
-            })),
-        }
 
-        for Judged { finding, lead } in &mut judged[earlier..] {
-            finding.traits = clause.what.traits;
-            if clause.is_judged_in_window() {
-                completeness::account_for_window(run, finding);
-            }
-            if !scenario.is_probe() {
-                let unfollowed = unfollowed_faults(run, services, clause, finding);
-                finding.not_judged.extend(unfollowed);
+    let measured = measure_all(run, services, stated);
+    let own_failure = own_failure(run, measured.iter().flatten().map(|it| &it.finding));
+    let expectations: Vec<_> =
+        clauses.iter().zip(&measured).take(stated).map(|(it, own)| (it.phase, own.len())).collect();
 
-                let was_refuted = finding.is_refuted();
-                account_for_unfinished_work(run, clause, finding);
-                finding.weigh_doubts();
-                lead.take_if(|_| was_refuted && !finding.is_refuted());
-                account_for_stuck_calls(run, clause, finding, lead);
-            }
-        }
-        expectations.push((phase, judged.len() - earlier));
-
-        if place >= stated && matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::Linearizable)) {
-            let holds = |it: &Judged| it.finding.verdict == Verdict::Holds && it.finding.not_judged.is_empty();
-            is_linearizable = judged[earlier..].iter().all(holds);
-        }
+    let mut judged = Vec::new();
+    for (clause, own) in clauses.iter().zip(measured) {
+        judged.extend(own.into_iter().map(|it| decided(run, services, clause, own_failure.as_ref(), it)));
     }
-
-    account_for_own_failures(run, &mut judged);
-
-    expectations.truncate(stated);
     let of_hypothesis = expectations.iter().map(|(_, count)| count).sum();
     let audit = judged.split_off(of_hypothesis).into_iter().map(|it| it.finding).collect();
 
     if let Some(finding) = completeness::panic_in_observe(run) {
-        return Judgement { judged: vec![finding.into()], ..Judgement::default() };
+        return Judgement { judged: vec![automatic(finding)], ..Judgement::default() };
     }
-    judged.extend(exits::built_in_finding(run, services).map(Judged::from));
-    judged.extend(completeness::gaps(run).into_iter().map(Judged::from));
+    judged.extend(exits::built_in_finding(run, services).map(automatic));
+    judged.extend(completeness::gaps(run).into_iter().map(automatic));
     if judged.is_empty() {
-        judged.push(completeness::without_hypothesis(scenario).into());
+        judged.push(automatic(completeness::without_hypothesis(scenario)));
     }
     if !judged.iter().any(|it| it.finding.is_refuted()) {
-        judged.extend(completeness::lost_failure(run).map(Judged::from));
+        judged.extend(completeness::lost_failure(run).map(automatic));
     }
+
+    // A run that was stopped has not tested its hypothesis, whatever the checks have seen until then.
+    assert!(run.ended_early.is_none() || judged.iter().any(|it| it.finding.verdict != Verdict::Holds));
     Judgement { judged, expectations, audit }
+}
+
+/// Decides the finding of an automatic check, which has no clause.
+fn automatic(mut finding: Finding) -> Judged {
+    finding.decide(&Vec::from_iter(finding.doubts()), None);
+    finding.into()
+}
+
+/// Returns the findings on each clause, before they are decided. The clauses after the `stated` ones are those of an audit.
+fn measure_all(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>], stated: usize) -> Vec<Vec<Judged>> {
+    let mut all = Vec::new();
+    let mut is_linearizable = false;
+    for (place, clause) in run.scenario.hypothesis.clauses().iter().enumerate() {
+        // An audit looks only for refutations. A linearizable history has no weaker anomaly, and that search takes quadratic time.
+        if is_linearizable && matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::Consistent(_))) {
+            debug_assert!(measure(run, services, clause).iter().all(|it| !it.finding.is_refuted()));
+            all.push(Vec::new());
+            continue;
+        }
+
+        let measured = measure(run, services, clause);
+        if place >= stated && matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::Linearizable)) {
+            let holds = |it: &Judged| it.finding.verdict == Verdict::Holds && it.finding.not_judged.is_empty();
+            is_linearizable = measured.iter().all(holds);
+        }
+        all.push(measured);
+    }
+    all
+}
+
+fn measure(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>], clause: &Clause) -> Vec<Judged> {
+    let phase = clause.phase;
+    let subject = clause.subject.as_ref().map(|subject| subject.value.as_str());
+
+    let only = match &clause.what.judged_by {
+        JudgedBy::EachService(it) => {
+            let mut judged = judge_services(services, (phase, it), subject);
+            judged.extend(judge_followers(run, services, clause, it));
+            return judged;
+        }
+        JudgedBy::AgainstStore(it, store) => {
+            judge_against_store(run, services, (phase, it), subject, store.as_deref())
+        }
+        JudgedBy::Callers(it) => judge_callers_undiluted(run, it, clause),
+        JudgedBy::Stores(comparison) => Comparison::new(run, clause, comparison).judge(clause),
+        JudgedBy::Script(name) => judge_script(run, clause, &name.value).into(),
+        JudgedBy::Test(_) => judge_test(run, clause).into(),
+        JudgedBy::Assertions => judge_assertions(run, clause).into(),
+        JudgedBy::Exits(limit) => exits::judge_exits(run, clause, limit.value).into(),
+        JudgedBy::Observations(judge) => {
+            in_each_window(run, clause, |windows| observations::assess(run, services, clause, &**judge, windows))
+        }
+    };
+    vec![only]
 }
 
 /// Judges an expectation of data for each service that it concerns.
@@ -225,9 +230,6 @@ fn judge_callers(load: LoadWindow<'_>, expectation: &Expectation, clause: &Claus
     };
     let finding = with_server_errors(run, finding);
 
-    // Failures also have a cause if they make a check inconclusive, as those before the first fault do.
-    let has_failures = finding.verdict != Verdict::Holds && finding.witness.failures_due.is_some();
-    let lead = lead.filter(|_| finding.is_refuted() || has_failures);
     Judged { finding: finding.about(observations::subject_of(clause, callers)), lead }
 }
 

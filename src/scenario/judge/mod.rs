@@ -31,6 +31,7 @@ pub(crate) mod stuck_calls;
 pub(crate) mod tally;
 pub(crate) mod test_commands;
 pub(crate) mod unfinished_work;
+mod verdicts;
 
 use partita_check::{Phase, Windows};
 use partita_kernel::Time;

@@ -28,6 +28,10 @@ impl Tally {
         tally
     }
 
+    pub(crate) fn of_violations(violations: u64) -> Self {
+        Self { violations, ..Self::default() }
+    }
+
     fn add_population(&mut self, finding: &Finding) {
         if let Some(judged) = finding.judged {
             self.add_judged(judged);
@@ -51,13 +55,13 @@ impl Tally {
         }
     }
 
-    /// Whether the limit is exceeded if all undecided items are violations, and perhaps also those outside the claim.
-    fn could_exceed(&self, limit: u64, only_undecided: bool) -> bool {
+    /// Returns the count if all undecided items are violations, and perhaps also those outside the claim.
+    pub(crate) fn worst_case(&self, only_undecided: bool) -> u64 {
         let counted = self
             .omissions
             .iter()
             .filter(|(it, may_violate)| *may_violate && (it.reason.is_undecided() || !only_undecided));
-        self.violations + self.late + counted.map(|(omission, _)| omission.count).sum::<u64>() > limit
+        self.violations + self.late + counted.map(|(omission, _)| omission.count).sum::<u64>()
     }
 
     pub(crate) fn verdict(&self, limit: u64) -> Verdict {
@@ -70,7 +74,7 @@ impl Tally {
             return Verdict::Refuted(Class::Liveness);
         }
 
-        if self.could_exceed(limit, true) { Verdict::Inconclusive } else { Verdict::Holds }
+        if self.worst_case(true) > limit { Verdict::Inconclusive } else { Verdict::Holds }
     }
 
     /// Makes the finding that has this account.
@@ -83,7 +87,7 @@ impl Tally {
     ) -> Finding {
         let mut not_judged = Vec::new();
         for (omission, may_violate) in &self.omissions {
-            let could_exceed = *may_violate && self.could_exceed(limit, omission.reason.is_undecided());
+            let could_exceed = *may_violate && self.worst_case(omission.reason.is_undecided()) > limit;
             not_judged.push(Omission {
                 could_change_verdict: omission.could_change_verdict || could_exceed,
                 ..omission.clone()

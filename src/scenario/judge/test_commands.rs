@@ -1,11 +1,11 @@
 //! The finding on a test that has passed before the faults, and has to pass after them.
 
 use partita_check::Class;
-use partita_check::finding::{Finding, FindingSubject, Text, text};
+use partita_check::finding::decision::Doubt;
+use partita_check::finding::{Direction, Finding, FindingSubject, Text, text};
 use partita_host::NodeId;
 use partita_store::commands::CommandRun;
 
-use crate::judge::lead::Judged;
 use crate::judge::server_errors::logged_errors;
 use crate::model::hypothesis::Clause;
 use crate::observe::aftermath::RepeatedTest;
@@ -36,25 +36,18 @@ pub(crate) fn judge_test(run: &FinishedRun<'_>, clause: &Clause) -> Finding {
     finding.of_check(&clause.what.name, clause.phase, text!("{} passes after the faults", quoted)).about(subject)
 }
 
-/// Withdraws the refutations that rest on failed commands, if a test may have failed by its own fault.
-pub(super) fn account_for_own_failures(run: &FinishedRun<'_>, judged: &mut [Judged]) {
-    let is_unexplained = |it: &Judged| it.finding.witness.anomaly.as_deref() == Some(UNEXPLAINED_FAILURE);
-    let Some(doubt) = judged.iter().find(|it| is_unexplained(it)).map(|it| it.finding.explanation.clone()) else {
-        return;
-    };
+/// Returns the doubt about all checks that count failed commands, if a test may have failed by its own fault.
+pub(super) fn own_failure<'f>(
+    run: &FinishedRun<'_>,
+    mut findings: impl Iterator<Item = &'f Finding>,
+) -> Option<Doubt> {
+    let test = findings.find(|it| it.witness.anomaly.as_deref() == Some(UNEXPLAINED_FAILURE))?;
     if run.scenario.clients.iter().all(|client| run.scenario.commands_of(client).is_empty()) {
-        return;
+        return None;
     }
 
-    for Judged { finding, lead } in judged {
-        if matches!(finding.verdict.class(), Some(Class::Availability | Class::Latency)) {
-            let says =
-                text!("The failed commands may be no fault of the system, because a test can meet its own old data.")
-                    .then(doubt.clone());
-            *finding = finding.clone().untested(says);
-            *lead = None;
-        }
-    }
+    let says = text!("The failed commands may be no fault of the system, because a test can meet its own old data.");
+    Some(Doubt::new(Direction::Acquit, says.then(test.explanation.clone())))
 }
 
 fn obstacle(run: &FinishedRun<'_>) -> Text {

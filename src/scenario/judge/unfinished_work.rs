@@ -8,6 +8,7 @@ use partita_check::finding::{Finding, Measure, Omission, Reason, Text, text};
 use partita_fault::FaultReport;
 
 use crate::judge::later_evidence::is_healed_by_end;
+use crate::judge::tally::Tally;
 use crate::model::descriptor::{JudgedBy, WorkEffect};
 use crate::model::hypothesis::Clause;
 use crate::model::indices::ServiceIndex;
@@ -28,44 +29,68 @@ struct MissingWork {
     words: Text,
 }
 
-pub(super) fn account_for_unfinished_work(run: &FinishedRun<'_>, clause: &Clause, finding: &mut Finding) {
+/// Returns the work that a finding lacks. Under a refutation, that is only the work that could have saved the check.
+pub(super) fn unfinished_work(run: &FinishedRun<'_>, clause: &Clause, finding: &Finding) -> Vec<Omission> {
+    let effect = clause.what.work_effect;
+    let reason = if effect == WorkEffect::DeadLetters { Reason::LaterDeadLetter } else { Reason::LaterAbandoned };
+    let mut missing = missing_work(run, clause, finding);
+
+    let could_change_verdict = if finding.is_refuted() {
+        missing.retain(|work| work.could_go_on && could_acquit(finding, effect));
+        true
+    } else {
+        could_refute(finding, effect, reason, &missing)
+    };
+    missing
+        .into_iter()
+        .map(|MissingWork { count, words, .. }| Omission { reason, count, words, could_change_verdict })
+        .collect()
+}
+
+fn missing_work(run: &FinishedRun<'_>, clause: &Clause, finding: &Finding) -> Vec<MissingWork> {
     let effect = clause.what.work_effect;
     if effect == WorkEffect::None || finding.verdict == Verdict::Inconclusive {
-        return;
+        return Vec::new();
     }
 
     // A client does nothing after the load but receive its notices.
     let is_of_notices = matches!(effect, WorkEffect::Notices(_));
     let is_of_client = clause.subject.as_ref().is_some_and(|it| run.scenario.routes.place(&it.value).is_none());
     if is_of_client && !is_of_notices && !matches!(effect, WorkEffect::FinalState | WorkEffect::Repeats) {
-        return;
+        return Vec::new();
     }
 
     // A figure without `of` is that of all clients.
     let is_figure = matches!(clause.what.judged_by, JudgedBy::Observations(_));
     let is_of_all_clients = clause.subject.is_none() && (is_figure || !clause.what.needs.load);
     if effect == WorkEffect::Calls && is_of_all_clients {
-        return;
+        return Vec::new();
     }
 
     let subjects = judged_services(run.scenario, clause, finding);
-    let is_judged = |service: usize| subjects.is_empty() || subjects.contains(&service);
-    let reason = if effect == WorkEffect::DeadLetters { Reason::LaterDeadLetter } else { Reason::LaterAbandoned };
 
     // Notices that were late although the poison healed would have been late without that too.
-    if !(is_of_notices && finding.is_refuted() || matches!(effect, WorkEffect::Calls | WorkEffect::Repeats))
-        && let Some(poison) = healed_poison(run, &subjects)
-    {
-        add_doubt(finding, effect, reason, poison);
-    } else if let Some(spared) = spared_work(run, &subjects) {
-        add_doubt(finding, effect, reason, spared);
-    }
+    let ignores_poison =
+        is_of_notices && finding.is_refuted() || matches!(effect, WorkEffect::Calls | WorkEffect::Repeats);
+    let poison = if ignores_poison { None } else { healed_poison(run, &subjects) };
+    let escaped = poison.or_else(|| spared_work(run, &subjects));
 
+    escaped.into_iter().chain(open_work(run, effect, finding, &subjects)).collect()
+}
+
+/// Returns the work that was stuck or at a limit when the epilogue ended, if it has this effect on a finding.
+fn open_work(
+    run: &FinishedRun<'_>,
+    effect: WorkEffect,
+    finding: &Finding,
+    subjects: &[usize],
+) -> Option<MissingWork> {
+    let is_judged = |service: usize| subjects.is_empty() || subjects.contains(&service);
     let is_limited = run.ending.is_work_limited();
     let mut open = run.ending.unfinished_work().to_vec();
     open.retain(|work| is_limited || work.kind.is_backlog());
     open.retain(|work| {
-        is_judged(work.service.0) || leads_to_any(run.scenario, &work.performers(run.scenario), &subjects)
+        is_judged(work.service.0) || leads_to_any(run.scenario, &work.performers(run.scenario), subjects)
     });
 
     // The requests that a service has already got are among its calls.
@@ -83,55 +108,41 @@ pub(super) fn account_for_unfinished_work(run: &FinishedRun<'_>, clause: &Clause
         WorkEffect::Notices(within) => finding.is_refuted() && within > run.ending.length_of_work(),
         WorkEffect::DeadLetters | WorkEffect::OnePerItem | WorkEffect::Unbounded => true,
     };
-    if matters && !open.is_empty() {
-        let state = if is_limited { "was still open at the limit of the epilogue" } else { "made no more progress" };
-        let words = text!("work that {}: {}", state, work_in_words(run.scenario, &open));
-
-        // The jobs of a worker are among the messages of its source.
-        let messages: usize = open.iter().filter(|it| it.kind == WorkKind::Messages).map(|it| it.count).sum();
-        let others = open.iter().filter(|it| it.kind != WorkKind::Messages).map(|it| it.count).sum();
-        let count = messages.max(others) as u64;
-        add_doubt(
-            finding,
-            effect,
-            reason,
-            MissingWork { count, blocks_others: false, could_go_on: is_limited, words },
-        );
+    if !matters || open.is_empty() {
+        return None;
     }
+
+    let state = if is_limited { "was still open at the limit of the epilogue" } else { "made no more progress" };
+    let words = text!("work that {}: {}", state, work_in_words(run.scenario, &open));
+
+    // The jobs of a worker are among the messages of its source.
+    let messages: usize = open.iter().filter(|it| it.kind == WorkKind::Messages).map(|it| it.count).sum();
+    let others = open.iter().filter(|it| it.kind != WorkKind::Messages).map(|it| it.count).sum();
+    Some(MissingWork { count: messages.max(others) as u64, blocks_others: false, could_go_on: is_limited, words })
 }
 
-fn add_doubt(finding: &mut Finding, effect: WorkEffect, reason: Reason, work: MissingWork) {
-    let could_change_verdict = if finding.is_refuted() {
-        let is_too_low = finding.limit.is_some_and(|limit| !limit.is_upper);
-        match effect {
-            WorkEffect::None | WorkEffect::FinalState | WorkEffect::Repeats | WorkEffect::Calls => false,
-            WorkEffect::Notices(_) => work.could_go_on,
-            WorkEffect::DeadLetters | WorkEffect::OnePerItem | WorkEffect::Unbounded => {
-                is_too_low && work.could_go_on
-            }
+/// Whether more work could bring a refuted check within its limit.
+fn could_acquit(finding: &Finding, effect: WorkEffect) -> bool {
+    match effect {
+        WorkEffect::None | WorkEffect::FinalState | WorkEffect::Repeats | WorkEffect::Calls => false,
+        WorkEffect::Notices(_) => true,
+        WorkEffect::DeadLetters | WorkEffect::OnePerItem | WorkEffect::Unbounded => {
+            finding.limit.is_some_and(|limit| !limit.is_upper)
         }
-    } else {
-        could_exceed_limit(finding, effect, &work)
-    };
-    if finding.is_refuted() && !could_change_verdict {
-        return;
     }
-
-    // The doubt now decides, as it does for a check that holds.
-    if could_change_verdict {
-        finding.verdict = Verdict::Holds;
-    }
-    finding.not_judged.push(Omission { reason, count: work.count, words: work.words, could_change_verdict });
 }
 
-fn could_exceed_limit(finding: &Finding, effect: WorkEffect, work: &MissingWork) -> bool {
+/// Whether all the missing work together could take a check beyond its limit.
+fn could_refute(finding: &Finding, effect: WorkEffect, reason: Reason, missing: &[MissingWork]) -> bool {
     let measured = finding.measured.map(|number| number.value);
     match (effect, finding.limit, measured) {
         (WorkEffect::Notices(_) | WorkEffect::Calls, ..) => true,
         (_, Some(limit), _) if !limit.is_upper => false,
         (WorkEffect::Unbounded | WorkEffect::Repeats, ..) => true,
-        (_, Some(limit), Some(Measure::Count(count))) => {
-            work.blocks_others || limit.is_exceeded_by(Measure::Count(count + work.count))
+        (_, Some(limit), Some(Measure::Count(count))) if missing.iter().all(|work| !work.blocks_others) => {
+            let mut tally = Tally::of_violations(count);
+            missing.iter().for_each(|work| tally.omit(reason, work.count, Text::default()));
+            limit.is_exceeded_by(Measure::Count(tally.worst_case(true)))
         }
         _ => true,
     }

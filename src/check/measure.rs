@@ -5,7 +5,8 @@ use std::fmt;
 
 use partita_kernel::Span;
 
-use crate::metrics::BILLION;
+/// The denominator of all ratios: 99.9% is 999,000,000.
+pub const BILLION: u64 = 1_000_000_000;
 
 /// A measured value or a limit. `Display` prints every digit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -9,7 +9,7 @@ use std::fmt;
 use partita_host::{Key, Request, Value};
 use partita_kernel::{Span, Time};
 
-use super::measure::{Measure, Number};
+use crate::measure::{Measure, Number};
 
 /// Builds a [`Text`](crate::finding::Text) like `format!`, but keeps the arguments as values. The template has only `{}` as
 /// placeholders, and a full stop with a space after it separates its sentences.
