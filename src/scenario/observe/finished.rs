@@ -216,6 +216,10 @@ impl<'a> FinishedRun<'a> {
         if self.ending.has_deadline { &self.simulation } else { self.worked_simulation() }
     }
 
+    pub(crate) fn has_trace(&self) -> bool {
+        !self.simulation.trace().records().is_empty()
+    }
+
     pub(crate) const fn history(&self) -> &History {
         &self.recording.history
     }

@@ -1,0 +1,200 @@
+//! Builds the [`Run`], which outlives its scenario and its simulation.
+
+use std::collections::BTreeMap;
+
+use partita_check::{Class, Phase, Verdict};
+use partita_host::{End, NodeId};
+use partita_kernel::Gather;
+
+use crate::explain::findings::Check;
+use crate::explain::mistakes::spared_by_chaos;
+use crate::explain::outcome::Run;
+use crate::model::memory::note_on_dropped_requests;
+use crate::observe::coverage::Covered;
+use crate::observe::exposure::Exposure;
+use crate::observe::finished::FinishedRun;
+use crate::observe::gauges::gauges;
+use crate::observe::resolve::resolved;
+use crate::observe::rollouts::unfinished_rollouts;
+use crate::observe::sites::ReachedSites;
+use crate::pipeline::explaining::Explained;
+use crate::pipeline::finishing::Sealed;
+use crate::pipeline::needs::Needs;
+use crate::run::open_work::WorkKind;
+
+pub(super) fn assemble(
+    mut finished: FinishedRun<'_>,
+    sealed: Sealed,
+    mut explained: Explained,
+    needs: Needs<'_>,
+) -> Run {
+    let scenario = finished.scenario;
+    let spared_by_chaos = spared_by_chaos(scenario).collect();
+    let load = finished.load_in(Phase::Always);
+    let replica_loads = load.loads(&load.nodes(None));
+
+    let keeps_spans = !sealed.explains_work && (finished.has_trace() || needs.requests && needs.requires_records);
+    let spans = if keeps_spans { finished.spans.take() } else { sealed.spans_of_trace };
+
+    let ends = finished.ending.epilogue.iter().map(|epilogue| &epilogue.ended_early);
+    let has_spent_memory = ends.chain([&finished.ended_early]).any(|end| *end == Some(End::MemorySpent));
+    let missing_records = Vec::from_iter(note_on_requests(&finished));
+    explained.notes.extend(missing_records.clone());
+    let epilogue_events = finished.latest_simulation().events() - finished.simulation.events();
+
+    let verdict = Check::verdict_of(&explained.checks);
+    let is_unsafe = matches!(verdict.class(), Some(Class::Safety | Class::Crash));
+    let redelivery = scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
+    let ample_settle = redelivery.map(|redelivery| finished.settle + scenario.duration + redelivery);
+
+    let exposure = Exposure::of(&finished);
+    let sites = ReachedSites::of(&finished);
+    let waiting_tasks = waiting_tasks(&finished);
+    let untested_replicas = unfinished_rollouts(&finished)
+        .filter(|rollout| !rollout.is_gap)
+        .map(|rollout| (rollout.report.id.clone(), rollout.untested.len()))
+        .gather();
+    let turns = finished.faults.iter().zip(finished.injector.turns()).filter(|(_, turns)| !turns.is_empty());
+    let turns = turns.map(|(fault, turns)| (fault.id.clone(), turns.to_vec())).gather();
+    let backlogs = backlogs(&finished);
+    let has_unfinished_work = !finished.ending.unfinished_work().is_empty();
+
+    let (gauges, exchanges) = if finished.has_trace() {
+        let gauges = [gauges(scenario, &finished.simulation), finished.life_cycles.gauges(scenario)].concat();
+        (gauges, sealed.calls_of_trace.unwrap_or_else(|| finished.simulation.take_exchanges()))
+    } else {
+        Default::default()
+    };
+    let remarks = finished.simulation.take_remarks();
+    let futile_segments = finished.simulation.take_futile_segments();
+    let payloads = finished.simulation.take_payloads();
+    let mut processes = finished.processes.as_ref().map(|it| it.take_records()).unwrap_or_default();
+    if let (Some(machines), true, Verdict::Refuted(_)) = (&finished.processes, needs.data_folders, verdict) {
+        processes.data_folders = machines.archive_data_folders();
+    }
+
+    let simulation = &finished.simulation;
+    let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
+    let resolved = if needs.explanations { resolved(&finished, &names) } else { Default::default() };
+    let final_state = if needs.final_state { simulation.final_state() } else { 0 };
+
+    let covered = Covered::by(scenario, simulation, &finished.homes, &finished.faults);
+    let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
+    let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
+    let first_violation = simulation.violations().first().map(|violation| violation.at);
+    let reached = simulation.reached().collect();
+    let cancellation = finished
+        .ending
+        .epilogue
+        .and_then(|epilogue| epilogue.ended_early)
+        .or(finished.aftermath.ended_early)
+        .filter(|end| *end == End::Cancelled);
+    let (trace, messages) = finished.simulation.into_trace();
+    let (figures, populations) = finished.figures.into_inner().unwrap_or_default();
+
+    Run {
+        seed: finished.seed,
+        verdict,
+        checks: explained.checks,
+        notes: explained.notes,
+        chaos: finished.draws.description,
+        recording: finished.recording,
+        final_reads: finished.final_reads,
+        unavailable_by_design: finished.unavailable_by_design.into_inner().unwrap_or_default(),
+        windows: finished.reported_windows,
+        metrics: finished.metrics,
+        figures: explained.requested_figures.unwrap_or(figures),
+        populations,
+        only_figures: needs.only_figures,
+        faults: finished.faults,
+        census,
+        ended_early: finished.ended_early.or(cancellation),
+        simulated,
+        events,
+        final_state,
+        covered,
+        points,
+        reached,
+        names,
+        homes: finished.homes,
+        trace,
+        messages,
+        exchanges,
+        gauges,
+        guards: finished.guards,
+        resolved,
+        processes,
+        sites,
+        judges_recovery: scenario.tour.as_ref().is_some_and(|tour| tour.load_after.is_some()),
+        turns,
+        untested_replicas,
+        remarks,
+        futile_segments,
+        payloads,
+        assertions: finished.aftermath.assertions,
+        divergence: Default::default(),
+        waiting_tasks,
+        only_reorders_tasks: scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
+        exposure,
+        ample_settle,
+        expectations: explained.expectations,
+        audit: explained.audit,
+        lacks_audit: false,
+        epilogue_events,
+        backlogs,
+        has_unfinished_work,
+        has_skipped_epilogue: sealed.has_skipped_epilogue,
+        spans,
+        latency_note: explained.latency_note,
+        mistakes: explained.mistakes,
+        spared_by_chaos,
+        judged_histories: explained.judged_histories,
+        overdue: finished.overdue,
+        replica_loads,
+        replica_columns: Vec::new(),
+        waiting_times: explained.waiting_times,
+        endpoints: sealed.endpoints,
+        trace_window: None,
+        traffic: None,
+        has_dropped_requests: !missing_records.is_empty(),
+        missing_records,
+        needed_memory: finished.footprint.needed(),
+        has_spent_memory,
+        first_violation,
+        outside_the_core: finished.frozen,
+        has_own_kinds: scenario.has_own_kinds,
+    }
+}
+
+/// Says that the record of requests was dropped, unless the run has no verdict to explain.
+fn note_on_requests(run: &FinishedRun<'_>) -> Option<String> {
+    let is_judged = !matches!(run.ended_early, Some(End::MemorySpent | End::Cancelled));
+    let bytes = run.latest_simulation().size_of_dropped_requests().filter(|_| is_judged)?;
+    Some(note_on_dropped_requests(run.footprint.needed().saturating_add(bytes), run.scenario.most_memory()))
+}
+
+/// Returns the writes that wait at the end of a run without a deadline. A job that a worker has, and goes on to finish, does not wait.
+fn backlogs(run: &FinishedRun<'_>) -> BTreeMap<String, u64> {
+    let mut backlogs: BTreeMap<String, u64> = BTreeMap::new();
+    for work in &run.ending.open_work {
+        if !run.ending.has_deadline && matches!(work.kind, WorkKind::Messages | WorkKind::DelayedWrites) {
+            *backlogs.entry(run.scenario.service(work.service).name.clone()).or_default() += work.count as u64;
+        }
+    }
+
+    for work in run.ending.open_work.iter().filter(|work| work.kind == WorkKind::Requests) {
+        if run.ending.unfinished_work().is_empty()
+            && let Some(queue) = run.scenario.service(work.service).what.declaration().takes_from()
+            && let Some(backlog) = backlogs.get_mut(queue)
+        {
+            *backlog = backlog.saturating_sub(work.count as u64);
+        }
+    }
+    backlogs
+}
+
+fn waiting_tasks(run: &FinishedRun<'_>) -> Vec<(NodeId, String)> {
+    let simulation = run.latest_simulation();
+    let nodes = simulation.nodes().filter(|_| run.has_trace());
+    nodes.filter_map(|node| Some((node, simulation.waiting_tasks(node)?))).collect()
+}
