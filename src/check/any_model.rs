@@ -3,9 +3,10 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::linearizable::{Budget, Linearizability, linearizable, linearizes_as};
+use super::linearizable::{Linearizability, linearizable, linearizes_as};
 use super::model::Model;
 use super::vacuity::could_meet_another;
+use crate::budget::Budget;
 use partita_host::{Key, Request};
 use partita_load::History;
 

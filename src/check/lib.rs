@@ -10,6 +10,7 @@
 
 mod anomaly;
 mod any_model;
+mod budget;
 mod conflicts;
 mod consistency;
 mod contracts;
@@ -42,6 +43,7 @@ mod writes;
 
 pub use anomaly::may_be_one;
 pub use any_model::AnyModel;
+pub use budget::Budget;
 pub use conflicts::conflicting_reads;
 pub use consistency::{Consistency, Consistent, Guarantees, KAtomic, Recent, least_delay};
 pub use contracts::{
@@ -61,7 +63,7 @@ pub use final_state::{LiveReplicas, Replica};
 pub use finding::Prefix;
 pub use growing::GrowOnly;
 pub use linearizable::{
-    Budget, Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,
+    Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,
     sequential,
 };
 pub use liveness::{Recovery, probes};

@@ -7,8 +7,9 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use super::Consistent;
+use crate::budget::Budget;
 use crate::finding::text;
-use crate::linearizable::{Budget, Linearizability, is_linearizable, linearizable};
+use crate::linearizable::{Linearizability, is_linearizable, linearizable};
 use crate::model::{Model, Register, StateEffect};
 use partita_host::{Request, Value};
 use partita_kernel::{Span, Time};

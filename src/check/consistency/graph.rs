@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::linearizable::Budget;
+use crate::budget::Budget;
 
 /// A graph over numbered nodes.
 pub(super) struct Graph {

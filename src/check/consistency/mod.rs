@@ -14,8 +14,9 @@ use std::fmt;
 
 use super::anomaly::NO_ORDER;
 use super::finding::{Text, text};
-use super::linearizable::{Budget, Linearizability, Sequential, linearizable, sequential};
+use super::linearizable::{Linearizability, Sequential, linearizable, sequential};
 use super::model::Register;
+use crate::budget::Budget;
 use partita_host::Value;
 use partita_kernel::Span;
 use partita_load::History;

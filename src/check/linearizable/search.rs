@@ -27,10 +27,10 @@
 
 use std::collections::BTreeMap;
 
-use super::Budget;
 use super::memo::{Bits, Memo};
 use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
 use super::twins::twin_classes;
+use crate::budget::Budget;
 use crate::model::Model;
 use crate::precedence::predecessors;
 use partita_kernel::{Arrange, Time};

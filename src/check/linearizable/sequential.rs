@@ -11,9 +11,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
-use super::Budget;
 use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
 use super::search::Facts;
+use crate::budget::Budget;
 use crate::finding::{Text, text};
 use crate::model::Model;
 use crate::precedence::objects_by;

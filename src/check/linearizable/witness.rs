@@ -8,11 +8,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
+use super::Refutation;
 use super::object::{Action, INITIAL, Object, ObjectEntry};
 use super::search::{SearchResult, search};
 use super::zones::pattern;
-use super::{Budget, Refutation};
 use crate::anomaly::NO_ORDER;
+use crate::budget::Budget;
 use crate::finding::{Text, text};
 use crate::model::{Contradiction, Model, TypedDecision};
 use crate::sentence::clause;

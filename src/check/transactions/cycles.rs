@@ -16,7 +16,7 @@ use super::closed::missed;
 use super::criterion::Criterion;
 use super::graph::{DependencyGraph, DependencyKind, EdgeEvidence, EdgeKind};
 use super::level::Order;
-use crate::linearizable::Budget;
+use crate::budget::Budget;
 
 /// One edge of a cycle, between two transactions.
 #[derive(Clone, Copy, Debug)]

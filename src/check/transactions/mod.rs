@@ -33,8 +33,8 @@ use std::collections::BTreeMap;
 
 use partita_kernel::{Arrange, Gather};
 
-use super::linearizable::Budget;
 use super::sentence::list;
+use crate::budget::Budget;
 use objects::ObjectVersions;
 use plan::Plans;
 use search::Execution;

@@ -1,7 +1,8 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::linearizable::{Budget, Linearizability, linearizable};
+use crate::budget::Budget;
+use crate::linearizable::{Linearizability, linearizable};
 use crate::models::Mutex;
 use crate::models::tests::{Draw, KEY, Questions, draws, numbers, perform, perform_in_order};
 use crate::testing::{brute_force, cases, history, value};

@@ -1,7 +1,8 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::linearizable::{Budget, Linearizability, linearizable_as_asked};
+use crate::budget::Budget;
+use crate::linearizable::{Linearizability, linearizable_as_asked};
 use crate::testing::{
     brute_force, cases, draws, history, is_judged_as_by_brute_force, kinds, perform_on, with_siblings,
 };
