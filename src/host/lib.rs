@@ -127,7 +127,9 @@ pub use simulation::{Limits, Simulation, Step};
 pub use switches::SwitchId;
 pub use tasks::{Remark, RemarkKind, TaskPoint};
 pub use telemetry::accounts::{GuardAccount, StateTime};
-pub use telemetry::measures::{CACHE_HITS, CACHE_MISSES, CacheCorrections, CallCounts, MessageEvent, ReplicaLoad};
+pub use telemetry::measures::{
+    CACHE_HITS, CACHE_MISSES, CacheCorrections, CallCounts, MessageEvent, Occupancy, ReplicaLoad,
+};
 pub use telemetry::misuse::MisuseLog;
 pub use telemetry::readings::{
     COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, RUN_QUEUE, WAITED, WAITING, WAITING_SHARE,

@@ -32,6 +32,11 @@ impl Rate {
         Self::new(operations, self.per.times(1_000))
     }
 
+    /// The mean number of operations in a second.
+    pub fn per_second(self) -> f64 {
+        self.operations.get() as f64 * 1e9 / self.per.as_nanos() as f64
+    }
+
     /// The mean number of operations in a time.
     pub fn operations_in(self, time: Span) -> u64 {
         let operations = u128::from(self.operations.get()) * u128::from(time.as_nanos());

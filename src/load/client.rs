@@ -6,7 +6,7 @@ use std::sync::Arc;
 use partita_call::{Attempt, Balance, Directive, Done, Guard, Next, Policy, Reason, Ticket};
 use partita_host::{
     Activity, CallError, CallId, CausalContext, Directory, EndpointId, GuardAccount, Headers, IdempotencyKey, Key,
-    NodeId, ReadPreference, Reply, Request, RequestSizes, SpanId, Terms, Value,
+    NodeId, Occupancy, ReadPreference, Reply, Request, RequestSizes, SpanId, Terms, Value,
 };
 use partita_kernel::{Sampler, Span, SplitMix64, StreamClash, Streams, Table, Time, stable_hash};
 
@@ -50,6 +50,8 @@ pub(super) struct Client {
     /// How many sessions it may have.
     limit: usize,
     pub(super) sessions: ClientSessions,
+    /// The use of its sessions by the operations that have ended.
+    pub(super) occupancy: Occupancy,
     /// The sessions that can take any operation.
     free: BTreeSet<u32>,
     /// Operations that wait for any session.
@@ -131,6 +133,7 @@ impl Client {
             schedule: None,
             limit: limit.map_or(usize::MAX, |limit| limit.get() as usize),
             sessions: ClientSessions::default(),
+            occupancy: Occupancy { places: limit.map_or(0, |limit| limit.get().into()), ..Occupancy::default() },
             free: BTreeSet::new(),
             waiting: VecDeque::new(),
             seen: Table::new(),

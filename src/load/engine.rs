@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use partita_call::{Attempt, Balance, Directive, Guard, Ticket};
 use partita_host::{
-    Activity, CallError, CausalContext, EndpointId, GuardAccount, IdempotencyKey, NodeId, ReadPreference, Reply,
-    Request, RequestSizes, Simulation, SpanOutcome, class,
+    Activity, CallError, CausalContext, EndpointId, GuardAccount, IdempotencyKey, NodeId, Occupancy, ReadPreference,
+    Reply, Request, RequestSizes, Simulation, SpanOutcome, class,
 };
 use partita_kernel::{Gather, Sampler, Span, Streams, Time, stable_hash};
 
@@ -383,6 +383,14 @@ impl Load {
         self.clients.iter().flat_map(|client| client.guards(now).map(|account| (client.node, account))).collect()
     }
 
+    /// Returns the use of the sessions of each client. Its backlog is the operations that have arrived and not ended.
+    pub fn occupancies(&self, simulation: &Simulation) -> impl Iterator<Item = Occupancy> {
+        self.clients.iter().map(|Client { node, occupancy, .. }| Occupancy {
+            backlog: simulation.operations_of(*node).cast_signed() - occupancy.served,
+            ..*occupancy
+        })
+    }
+
     /// Ends the run at `now` and returns its recording. Open operations end as unknown.
     pub fn finish(mut self, now: Time) -> Recording {
         let mut unstarted = Vec::new();
@@ -511,6 +519,11 @@ impl Load {
             Outcome::Fail(_) | Outcome::Info(_) => SpanOutcome::Failed,
         };
         simulation.end_operation(ended.span, outcome);
+
+        let occupancy = &mut self.client(client).occupancy;
+        occupancy.work += u128::from(ended.completed.since(ended.invoked).as_nanos());
+        occupancy.served += 1;
+
         self.recording.make_room(ended.completed, self.clients[client as usize].stop);
         self.recording.add(client, ended);
         self.open -= 1;
@@ -552,6 +565,9 @@ impl Load {
         let wait = if self.client(client).has_no_ready_replica() { WAIT_FOR_REPLICA } else { Span::ZERO };
         if let Some(planned) = self.client(client).plan.after_completion(now + wait, session) {
             self.plan(simulation, client, planned);
+        } else if self.client(client).plan.is_finite_loop() {
+            // The load of a batch job ends with its last session, so a measurement may have to end here.
+            simulation.start_period();
         }
         if now < self.client(client).stop
             && let Some(planned) = self.client(client).next_waiting(session)

@@ -48,7 +48,7 @@ impl FoldedHistory {
 /// Answered operations that differ only in ways that no figure and no check of load tells apart.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FoldedGroup {
-    /// One of them. The others have its client, endpoint, shard, kind of request, kind of outcome and phases.
+    /// One of them. The others have its client, endpoint, shard, kind of request, kind of outcome and windows.
     pub example: Operation,
     pub latencies: LatencyCounter,
     pub attempts: u64,

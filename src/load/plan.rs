@@ -173,6 +173,10 @@ impl OperationSource {
         }
     }
 
+    pub(super) const fn is_finite_loop(&self) -> bool {
+        matches!(self, Self::ClosedLoop { limit, .. } if *limit < u64::MAX)
+    }
+
     /// Lets an open load follow a schedule.
     pub(super) fn follow(&mut self, schedule: Option<&Arc<ArrivalSchedule>>) {
         if let Self::Open { instants, .. } = self {

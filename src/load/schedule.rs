@@ -38,20 +38,6 @@ impl ArrivalSchedule {
         }
     }
 
-    /// Returns the instant from which no operation arrives until `limit`, or `None` if the load lasts that long.
-    pub fn end_before(&self, limit: Time) -> Option<Time> {
-        match self {
-            Self::Rates(RateSchedule(segments)) => {
-                let begun = segments.iter().rev().filter(|segment| segment.start < limit);
-                begun.take_while(|it| it.rate == 0.0 && it.slope == 0.0).last().map(|segment| segment.start)
-            }
-            Self::Log(log) => {
-                let end = Time::ZERO + log.length;
-                (end < limit && !log.repeats && log.steady_rate.is_none()).then_some(end)
-            }
-        }
-    }
-
     pub const fn rates(&self) -> Option<&RateSchedule> {
         if let Self::Rates(rates) = self { Some(rates) } else { None }
     }
@@ -100,13 +86,19 @@ impl RateSchedule {
         Self(segments.into())
     }
 
-    fn expected_by(&self, at: Time) -> f64 {
+    /// Returns the expected number of arrivals up to an instant.
+    pub fn expected_by(&self, at: Time) -> f64 {
         let begun = &self.0[..self.0.partition_point(|segment| segment.start <= at)];
         begun.last().map_or(0.0, |segment| segment.expected_by(at))
     }
 
     fn start(&self) -> Option<Time> {
         self.0.iter().find(|segment| segment.rate > 0.0 || segment.slope > 0.0).map(|segment| segment.start)
+    }
+
+    /// Returns each instant of the schedule, with the rate from then on and its change per second.
+    pub fn segments(&self) -> impl Iterator<Item = (Time, f64, f64)> + Clone {
+        self.0.iter().map(|segment| (segment.start, segment.rate, segment.slope))
     }
 
     /// Returns the first of the instants before `end` that have the highest rate.

@@ -114,15 +114,16 @@ impl<'a> Printer<'a> {
     /// Puts the number of undecided items, if there are any, before a value that the check has measured.
     pub(super) fn after_undecided(&self, value: String) -> String {
         match self.undecided() {
-            Some(count) if self.finding.measured.is_some() => format!("{count} undecided, otherwise {value}"),
-            _ => value,
+            _ if !self.finding.is_doubted || self.finding.measured.is_none() => value,
+            Some(count) => format!("{count} undecided, otherwise {value}"),
+            None => format!("undecided, so far {value}"),
         }
     }
 
     /// Returns the number of items whose unknown fate has kept the check from holding.
     pub(super) fn undecided(&self) -> Option<u64> {
         let doubt = self.finding.not_judged.iter().find(|omission| omission.is_doubt())?;
-        self.finding.is_doubted.then_some(doubt.count)
+        (self.finding.is_doubted && doubt.reason.counts_items()).then_some(doubt.count)
     }
 
     /// Prints the expectation, which is never shortened.

@@ -47,8 +47,6 @@ pub(super) struct Control {
     goals: Vec<(Phase, Goal)>,
     /// For each flow, the latency above which an answer is late.
     pub(super) late: Vec<Span>,
-    /// Whether a backlog has grown during the control run.
-    pub(super) has_growing_backlog: bool,
     /// The limit on a window, which exceeds [`LONGEST_WINDOW`] if that would have too few requests.
     pub(super) longest_window: Span,
 }
@@ -119,13 +117,13 @@ impl Control {
 
         let facts = &runner.facts;
         let mut longest_window = LONGEST_WINDOW;
-        let (pilot, planned) = if has_endless_load(facts) {
+        let planned = if has_endless_load(facts) {
             let (pilot, rate) = pilot(&runner, seed, steady)?;
             let length = whole_seconds(control_requests(facts, &pilot) / rate);
             longest_window = longest_window.max(whole_seconds(JUDGED_REQUESTS / rate).min(affordable_time(&pilot)));
-            (Some(pilot), steady..steady + length.clamp(SHORTEST_CONTROL, longest_window))
+            steady..steady + length.clamp(SHORTEST_CONTROL, longest_window)
         } else {
-            (None, scenario.warm_up..steady + SHORTEST_CONTROL)
+            scenario.warm_up..steady + SHORTEST_CONTROL
         };
 
         let mut goals = objectives::of_file(facts);
@@ -156,12 +154,8 @@ impl Control {
         });
 
         let late = (0..facts.flows.len()).map(|flow| late_limit(&goals, &run, flow, &window)).collect();
-        let has_growing_backlog = pilot.is_some_and(|pilot| {
-            let mut sizes = objectives::backlogs(facts, &pilot).zip(objectives::backlogs(facts, &run));
-            sizes.any(|((.., early), (.., late))| late > early + early / 4 + 10)
-        });
         runner.event_rate = Some(run.events as f64 / seconds(run.setup.duration));
-        Ok(Self { runner, run, contacts, start, window, goals, late, has_growing_backlog, longest_window })
+        Ok(Self { runner, run, contacts, start, window, goals, late, longest_window })
     }
 
     pub(super) const fn facts(&self) -> &DesignFacts {

@@ -6,7 +6,7 @@ use partita_scenario::Scenario;
 use partita_scenario::settings::design::Concern;
 
 use super::candidate::{Candidate, missed};
-use super::control::{Control, SHORTEST_WINDOW, has_endless_load};
+use super::control::{Control, has_endless_load};
 use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
 use super::objectives::{self, DEFAULT_LIMIT};
 use super::result::{Obstacle, WeaknessId};
@@ -26,7 +26,7 @@ pub(super) fn candidate(control: &Control, scenario: &Scenario) -> Result<Option
     if found.is_none() {
         found = missed_figure(control, scenario)?;
     }
-    if found.is_none() && control.has_growing_backlog {
+    if found.is_none() && !control.run.overloaded.is_empty() {
         found = growing_backlog(control)?;
     }
     Ok(found)
@@ -106,11 +106,24 @@ fn missed_figure(control: &Control, scenario: &Scenario) -> Result<Option<Candid
     Ok(first_miss(control, &control.runner.measure(setup.judging(Phase::Always, &goals))?, &goals))
 }
 
-/// Workers that are too slow leave four times the backlog after four times as long.
+/// Shows the harm of an overload by a longer run: an objective that it misses at the end, or else a backlog that is several times as
+/// large. The control run may have been too short to rule an overload out, so the longer one has to confirm it.
 fn growing_backlog(control: &Control) -> Result<Option<Candidate>, Obstacle> {
-    let goals = objectives::backlog_goals(control.facts(), &control.run);
-    let end = control.window.end.times(4).max(Span::from_secs(120));
-    let setup = Setup::healthy(control.run.setup.seed, end - SHORTEST_WINDOW..end);
+    let facts = control.facts();
+    let stated = control.objectives(Phase::Always).into_iter().filter(|goal| goal.share().is_some());
+    let goals: Vec<_> = stated.chain(objectives::overload_goals(facts, &control.run)).collect();
+
+    let longest = control.runner.longest_healthy_run().max(control.window.end.times(4));
+    let end = control.window.end.times(8).max(Span::from_secs(120)).min(longest);
+    let judged = control.window_for_rate(control.total_rate()).min(control.window.end);
+    let setup = Setup::healthy(control.run.setup.seed, end - judged..end);
+
+    let whole = control.runner.measure(Setup { warm_up: control.window.start, ..setup.clone() })?;
+    if whole.overloaded.is_empty()
+        && whole.timeline.tally(&Scope::all(facts).flows, None, &(end - judged..end)).bad() == 0
+    {
+        return Ok(None);
+    }
     Ok(first_miss(control, &control.runner.measure(setup.judging(Phase::Always, &goals))?, &goals))
 }
 

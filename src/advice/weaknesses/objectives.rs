@@ -108,11 +108,20 @@ pub(super) fn flows_of_check(facts: &DesignFacts, written: &Value) -> Vec<usize>
 
 /// Returns a limit for the messages of each queue and consumer group, well above those of the control run.
 pub(super) fn backlog_goals(facts: &DesignFacts, control: &Observation) -> Vec<Goal> {
-    let limits = backlogs(facts, control).map(|(index, check, usual)| {
-        let written = json!({ "of": facts.services[index].name, check: { "at_most": 2 * usual + 20 } });
-        Goal::check(written, Concern::Backlog, Purpose::Backlog(index))
-    });
-    limits.collect()
+    backlogs(facts, control).map(|backlog| backlog_goal(facts, backlog)).collect()
+}
+
+/// Returns those limits, and one for the requests that wait at each other service that cannot keep up.
+pub(super) fn overload_goals(facts: &DesignFacts, control: &Observation) -> Vec<Goal> {
+    let others =
+        control.overloaded.iter().filter(|&&index| backlogs(facts, control).all(|(known, ..)| known != index));
+    let others = others.map(|&index| (index, "waiting", control.count(index, "most_waiting")));
+    backlogs(facts, control).chain(others).map(|backlog| backlog_goal(facts, backlog)).collect()
+}
+
+fn backlog_goal(facts: &DesignFacts, (index, check, usual): (usize, &str, u64)) -> Goal {
+    let written = json!({ "of": facts.services[index].name, check: { "at_most": 2 * usual + 20 } });
+    Goal::check(written, Concern::Backlog, Purpose::Backlog(index))
 }
 
 /// Returns each service that can have a backlog, with the check that limits it and its largest size in a run.

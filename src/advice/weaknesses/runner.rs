@@ -54,6 +54,8 @@ pub(super) struct Observation {
     pub(super) breakdown: Option<Check>,
     pub(super) had_effect: bool,
     pub(super) loads: Vec<ReplicaLoad>,
+    /// The services that cannot keep up with the load.
+    pub(super) overloaded: Vec<usize>,
     /// The [`COUNTS`] of each service.
     counts: Vec<[u64; COUNTS.len()]>,
     pub(super) events: u64,
@@ -109,8 +111,8 @@ impl Runner {
 
     pub(super) fn read(&self, file: &Value) -> Result<Scenario, Obstacle> {
         let read = Scenario::read(&Document::without_text(file), &self.registry);
-        let scenario =
-            read.map_err(|problems| Obstacle::Invalid(problems.to_string()))?.with_event_limit(self.event_limit);
+        let scenario = read.map_err(|problems| Obstacle::Invalid(problems.to_string()))?;
+        let scenario = scenario.with_event_limit(self.event_limit).with_chosen_load();
         Ok(match self.cancelled {
             Some(flag) => scenario.cancelled_by(flag),
             None => scenario,
@@ -186,6 +188,9 @@ impl Runner {
             breakdown,
             had_effect: run.faults.iter().all(|fault| fault.touched > 0),
             loads: run.replica_loads.clone(),
+            overloaded: (0..self.facts.services.len())
+                .filter(|&it| run.overloaded_services.contains(&self.facts.services[it].name))
+                .collect(),
             counts: self.facts.services.iter().map(|service| counts_of(&run, &service.name)).collect(),
             events: run.events + run.epilogue_events,
         };

@@ -1,5 +1,6 @@
 //! Bulkheads: limits on requests in flight, and queueing rules for the rest.
 
+use partita_host::Occupancy;
 use partita_kernel::{Draw, Span, Time};
 
 use super::{Admission, Candidate, Feedback, Gate, Permit};
@@ -51,7 +52,15 @@ impl Bulkhead {
 
     fn gate_of(&self, level: &'static str) -> Box<dyn Gate> {
         let settings = self.clone();
-        Box::new(BulkheadGate { settings, level, busy: 0, standing_since: None, dropping: Dropping::default() })
+        Box::new(BulkheadGate {
+            settings,
+            level,
+            busy: 0,
+            held: 0,
+            served: 0,
+            standing_since: None,
+            dropping: Dropping::default(),
+        })
     }
 }
 
@@ -67,6 +76,9 @@ struct BulkheadGate {
     /// The name of `busy` in charts.
     level: &'static str,
     busy: u32,
+    /// The nanoseconds for which the requests that have ended held their places, and the number of those requests.
+    held: u128,
+    served: i64,
     /// Since when the line has not been empty.
     standing_since: Option<Time>,
     dropping: Dropping,
@@ -138,8 +150,15 @@ impl Gate for BulkheadGate {
         Admission::Waits(None)
     }
 
-    fn settle(&mut self, _: Permit, _: Feedback, _: Time) {
+    fn settle(&mut self, permit: Permit, _: Feedback, now: Time) {
         self.busy -= 1;
+        self.held += u128::from(now.since(permit.since).as_nanos());
+        self.served += 1;
+    }
+
+    fn occupancy(&self) -> Occupancy {
+        let places = self.settings.max_concurrent.max(1).into();
+        Occupancy { places, work: self.held, served: self.served, backlog: self.busy.into() }
     }
 
     fn max_wait(&self) -> Option<Span> {

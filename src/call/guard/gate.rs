@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt::Debug;
 
-use partita_host::{GuardAccount, NodeId};
+use partita_host::{GuardAccount, NodeId, Occupancy};
 use partita_kernel::{Draw, Span, Time};
 
 use super::{Feedback, Guard, GuardTally};
@@ -49,6 +49,12 @@ pub trait Gate: Debug + Send + Sync {
     /// Returns a named value to chart over time, such as the number of slots in use.
     fn level(&self) -> Option<(&'static str, u64)> {
         None
+    }
+
+    /// Returns the use of its places, if it has a fixed number of them. The backlog is the requests that hold one.
+    #[doc(hidden)]
+    fn occupancy(&self) -> Occupancy {
+        Occupancy::default()
     }
 
     /// A copy of it: usually `Box::new(self.clone())`.
@@ -179,7 +185,12 @@ impl<T> GateLine<T> {
         let (gate, tally) = (self.gate.boxed_clone(), self.tally.clone());
         let mut copy = Self { gate, waiting: VecDeque::new(), again: None, name: self.name, tally };
         copy.catch_up(now);
-        copy.tally.account((self.name, "refused"), to, place, now)
+
+        let line = Occupancy { backlog: self.waiting.len() as i64, ..Occupancy::default() };
+        GuardAccount {
+            occupancy: self.gate.occupancy() + line,
+            ..copy.tally.account((self.name, "refused"), to, place, now)
+        }
     }
 
     /// Removes the next waiting request that the gate has decided about: with a permit, or with `None` if it is refused.

@@ -1,6 +1,6 @@
 //! Counters of a guard's work.
 
-use partita_host::{GuardAccount, NodeId, StateTime};
+use partita_host::{GuardAccount, NodeId, Occupancy, StateTime};
 use partita_kernel::{Span, Time};
 
 /// What a guard has done since its process started.
@@ -82,6 +82,7 @@ impl GuardTally {
             deeds: (deeds, self.deeds),
             states: standing.times,
             level: standing.level,
+            occupancy: Occupancy::default(),
         }
     }
 }

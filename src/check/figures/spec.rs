@@ -236,6 +236,33 @@ impl FigureSpec {
         Self { pooled: Some((thousandths, false)), ..self }
     }
 
+    /// Whether a heavier load can make the figure worse by itself.
+    pub const fn depends_on_load(&self) -> bool {
+        use FigureSymptom::{
+            AbandonedWork, Attempts, Batch, Busy, Degraded, Elections, FailedCalls, FailedWork, Kills, Lag, Late,
+            LateAnswers, LostWrites, Misses, Notices, Outage, Recovery, SkippedWork, StaleReads, Unanswered, Unready,
+            Waits, Wasted, WriteOutage,
+        };
+        match self.symptom {
+            Some(
+                Unanswered | Late | LateAnswers(_) | Degraded | Attempts | Wasted | Notices | Busy | Misses | Waits
+                | Lag,
+            ) => true,
+            Some(FailedCalls | FailedWork | SkippedWork | AbandonedWork) => true,
+            // These figures describe a job, a fault or data.
+            Some(Batch | Outage | WriteOutage | Recovery | Elections | Kills | Unready | LostWrites | StaleReads)
+            | None => false,
+        }
+    }
+
+    /// Whether it is a share, a mean or a quantile, which a time with little load dilutes.
+    pub const fn is_average(&self) -> bool {
+        let is_latency = matches!(self.symptom, Some(FigureSymptom::Late | FigureSymptom::LateAnswers(_)));
+        let is_cost = matches!(self.unit, FigureUnit::Number) && !self.is_worse_if_lower;
+        self.depends_on_load()
+            && (matches!(self.unit, FigureUnit::Share) || is_cost || is_latency || self.pooled.is_some())
+    }
+
     /// Whether a figure has the name, the unit and one of the subjects of this row.
     pub fn describes(&self, figure: &Figure) -> bool {
         let has_unit = match figure.quantity {

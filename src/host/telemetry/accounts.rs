@@ -2,7 +2,7 @@
 
 use partita_kernel::{Span, Time};
 
-use crate::{NodeId, Simulation};
+use crate::{NodeId, Occupancy, Simulation};
 
 /// The statistics of one guard of a process.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,6 +25,9 @@ pub struct GuardAccount {
     pub states: Vec<StateTime>,
     /// The name of its level, such as the slots in use, with the minimum and maximum.
     pub level: Option<(&'static str, u64, u64)>,
+    /// The use of its places and the length of its line, if requests can wait at it.
+    #[doc(hidden)]
+    pub occupancy: Occupancy,
 }
 
 /// The time that a guard spent in a state.
@@ -46,6 +49,10 @@ impl GuardAccount {
         self.requests += other.requests;
         self.failed += other.failed;
         self.deeds.1 += other.deeds.1;
+
+        // The places and the line of an earlier process are gone.
+        self.occupancy = Occupancy { places: 0, backlog: 0, ..self.occupancy } + other.occupancy;
+
         for more in &other.states {
             match self.states.iter_mut().find(|known| known.state == more.state) {
                 Some(known) => {

@@ -12,7 +12,7 @@ impl Scenario {
     /// Returns this scenario, which has been [drawn](Self::drawn), with a load of about so many thousandths of its length.
     #[must_use]
     pub fn shortened(&self, permille: u64) -> Self {
-        let mut short = self.clone();
+        let mut short = self.clone().with_chosen_load();
         short.duration = self.warm_up + share(self.duration - self.warm_up, permille).max(Span::from_nanos(1));
         short.resolved["duration"] = json!(short.duration.to_string());
         let end = Time::ZERO + short.duration;

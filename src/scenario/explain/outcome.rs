@@ -1,6 +1,6 @@
 //! The result of a run, which outlives its scenario and its simulation.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use partita_check::finding::Finding;
@@ -107,6 +107,8 @@ pub struct Run {
     pub epilogue_events: u64,
     /// The messages and delayed writes that each service still had at the end of a `settle` that is no deadline.
     pub backlogs: BTreeMap<String, u64>,
+    /// The services that cannot keep up with the last rate, and do not shed the excess.
+    pub overloaded_services: BTreeSet<String>,
     /// Whether work was stuck, or open at a limit, so that the figures of work are only lower bounds.
     pub has_unfinished_work: bool,
     /// Whether something was still open, but the run was made [for other checks](crate::Needs::only_checks).

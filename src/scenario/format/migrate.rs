@@ -26,6 +26,9 @@ const REVISION_OF_DEFAULTS: u64 = 12;
 /// The first revision that refuses a second latency for a pair of zones.
 const REVISION_OF_UNIQUE_PAIRS: u64 = 14;
 
+/// The first revision in which `busy` judges each replica by default.
+const REVISION_OF_EACH_REPLICA: u64 = 23;
+
 /// Every resolved scenario has these fields, and a hand-written one hardly ever has all of them.
 const FIELDS_OF_RESOLVED: [&str; 5] = ["ties", "limits", "heal", "nemesis", "maybe"];
 
@@ -94,7 +97,8 @@ impl Document {
         let has_old_defaults = is_older_than(REVISION_OF_DEFAULTS);
         let may_repeat_pairs =
             is_older_than(REVISION_OF_UNIQUE_PAIRS) && tree.pointer("/network/between/1").is_some();
-        if !is_failure && !has_old_defaults && !may_repeat_pairs && !names_edition(tree) {
+        let judges_means = is_older_than(REVISION_OF_EACH_REPLICA);
+        if !is_failure && !judges_means && !may_repeat_pairs && !names_edition(tree) {
             return Ok(self);
         }
 
@@ -106,6 +110,13 @@ impl Document {
         }
         if has_old_defaults {
             restore_defaults(&mut file, is_failure);
+        }
+        if judges_means {
+            old_defaults::judge_means_of_replicas(&mut file);
+            file.pointer_mut("/found_in/design").into_iter().for_each(old_defaults::judge_means_of_replicas);
+        }
+        if !is_failure && file == stored {
+            return Ok(self);
         }
 
         let mut migrated = self.with_fields_of(&stored, &file)?;

@@ -3,13 +3,14 @@
 //! A part of a window need not meet a share exactly: with 0.6% of random errors, one in eight samples of 100 operations misses 99%. So
 //! only a miss beyond chance counts.
 
-use partita_check::finding::{Finding, Measure, Omission, Reason, Text, text};
-use partita_check::{BILLION, Class, Expectation, Interval, Phase, Verdict, Windows};
-use partita_kernel::Arrange;
+use partita_check::finding::{Finding, Omission, Reason};
+use partita_check::{BILLION, Expectation, Interval, Windows};
+use partita_kernel::{Arrange, Span, Time};
 use partita_load::{History, Operation, Outcome};
 
-use crate::judge::lead::Judged;
+use crate::judge::served::{demand_for, windows_of_calls};
 use crate::model::hypothesis::Clause;
+use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 
 /// The smallest number of operations after a deadline that are judged by themselves.
@@ -18,92 +19,30 @@ const SMALLEST_SAMPLE: u64 = 100;
 /// A miss is clear if independent failures at the allowed rate produce it less often than this.
 const CHANCE: f64 = 1e-6;
 
-/// The largest number of operations in a witness.
-const NAMED: usize = 10;
-
-/// Judges a clause over all its windows, and under `after` also over the last one alone. Returns the worse result.
-pub(super) fn in_each_window(run: &FinishedRun<'_>, clause: &Clause, judge: impl Fn(&Windows) -> Judged) -> Judged {
-    if !clause.is_judged_in_window() {
-        return judge(&run.reported_windows);
-    }
-
-    let of_all = judge(&run.windows);
-    if clause.phase != Phase::After || run.windows.of(Phase::After).len() < 2 || of_all.finding.is_refuted() {
-        return of_all;
-    }
-
-    let of_last = judge(&run.reported_windows);
-    if of_last.finding.verdict == Verdict::Holds { of_all } else { of_last }
+/// The first operations from a deadline on, of which clearly too many are bad.
+pub(super) struct Miss {
+    pub(super) expectation: Expectation,
+    pub(super) start: Time,
+    pub(super) sample: u64,
+    pub(super) bad: u64,
 }
 
-/// Adds a clear miss after a deadline to the finding on a share. Each of the `windows` begins at a deadline.
-pub(super) fn with_missed_deadline(
+/// Makes the suppressed requests of a finding a doubt, if callers were silent at a deadline. Each of the `windows` begins at one.
+pub(super) fn with_silence_at_deadline(
     mut finding: Finding,
     expectation: &Expectation,
     history: &History,
     windows: &[Interval],
 ) -> Finding {
-    if finding.is_refuted() {
-        return finding;
-    }
-
     let is_suppressed = |it: &&mut Omission| matches!(it.reason, Reason::Suppressed | Reason::FewSuppressed);
-    if let Some(suppressed) = finding.not_judged.iter_mut().find(is_suppressed)
+    if !finding.is_refuted()
+        && let Some(suppressed) = finding.not_judged.iter_mut().find(is_suppressed)
         && is_silent_at_deadline(expectation, history, windows)
     {
         suppressed.reason = Reason::Suppressed;
         suppressed.could_change_verdict = true;
     }
-
-    let Some(Miss { window, sample, bad }) = first_miss(expectation, history, windows) else { return finding };
-    let count = bad.len() as u64;
-
-    let (counted, noun, fate) = match expectation {
-        Expectation::Availability { .. } => (sample - count, "operation", "unanswered"),
-        Expectation::Degraded { .. } => (count, "answered read", "degraded"),
-        // Late answers come in bursts, so they are not independent.
-        _ => {
-            let words = text!(
-                "{} among the first {} that were due from {} on",
-                Text::count(count, "late or unanswered operation"),
-                sample,
-                window.start
-            );
-            return finding.omitting([Omission {
-                reason: Reason::LateAtDeadline,
-                count,
-                words,
-                could_change_verdict: true,
-            }]);
-        }
-    };
-
-    let share = Measure::Share(counted * BILLION / sample);
-    let explanation = text!(
-        "Of the first {} due from {} on, when `within` had passed, {} were {}. The whole phase has {}.",
-        Text::count(sample, noun),
-        window.start,
-        count,
-        fate,
-        &finding.observed
-    );
-    let mut missed = Finding {
-        verdict: Verdict::Refuted(Class::Availability),
-        observed: text!("{} ({} of the first {} after the deadline)", share, counted, sample),
-        lacks_operations: false,
-        explanation,
-        ..finding
-    };
-    missed.witness.operations = bad.into_iter().take(NAMED).collect();
-    missed.measuring(share)
-}
-
-/// The first operations of a window, of which clearly too many are bad.
-struct Miss {
-    window: Interval,
-    sample: u64,
-    /// Their indices in the history.
-    bad: Vec<usize>,
+    finding
 }
 
 /// Returns the share of bad operations that a check allows, and the smallest sample that it accepts.
@@ -133,24 +72,36 @@ fn is_silent_at_deadline(expectation: &Expectation, history: &History, windows: 
     })
 }
 
-/// Tries the smallest sample that the check accepts at the start of each window, and each window as a whole.
-fn first_miss(expectation: &Expectation, history: &History, windows: &[Interval]) -> Option<Miss> {
+/// Returns the first clear miss after a deadline, and the windows that have only its operations. It tries the smallest sample that the
+/// check accepts at the start of each window, and each window as a whole.
+pub(super) fn first_miss(run: &FinishedRun<'_>, clause: &Clause) -> Option<(Windows, Miss)> {
+    let phase = clause.phase;
+    let expectation = clause.expectation()?;
     let (allowed, smallest) = tolerance(expectation)?;
+    if !run.scenario.hypothesis.has_deadline(phase) {
+        return None;
+    }
 
-    let operations = history.operations.iter().enumerate();
+    let load = run.load_in(phase);
+    let callers = CallerFilter::of(run.scenario, clause);
+    let windows = windows_of_calls(load, callers, &run.windows, phase);
+    let own = demand_for(load, callers, expectation).history;
+    let operations = own.as_ref().map_or(run.history(), |(history, _)| history).operations.iter().enumerate();
     let mut judged: Vec<_> =
         operations.filter_map(|(index, it)| Some((it.intended, index, is_bad(expectation, it)?))).collect();
     judged.arrange();
 
-    for &window in windows {
+    for &window in windows.of(phase) {
         let [first, end] = [window.start, window.end].map(|time| judged.partition_point(|&(due, ..)| due < time));
         let all = (end - first) as u64;
 
         for sample in [smallest.min(all), all] {
-            let sampled = judged[first..][..sample as usize].iter();
-            let bad: Vec<_> = sampled.filter(|(.., is_bad)| *is_bad).map(|&(_, index, _)| index).collect();
-            if is_beyond_chance(bad.len() as u64, sample, allowed) {
-                return Some(Miss { window, sample, bad });
+            let sampled = &judged[first..][..sample as usize];
+            let bad = sampled.iter().filter(|(.., is_bad)| *is_bad).count() as u64;
+            if is_beyond_chance(bad, sample, allowed) {
+                let part = Interval { start: window.start, end: sampled[sampled.len() - 1].0 + Span::from_nanos(1) };
+                let miss = Miss { expectation: expectation.clone(), start: window.start, sample, bad };
+                return Some((windows.restricted(phase, &[part]), miss));
             }
         }
     }

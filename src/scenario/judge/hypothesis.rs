@@ -2,23 +2,23 @@
 
 use partita_check::finding::Finding;
 use partita_check::{Expectation, Phase, Verdict, Windows};
-use partita_kernel::Span;
 use partita_load::History;
 
 use crate::judge::age::judge_against_store;
 use crate::judge::agreement::Comparison;
 use crate::judge::assertions::judge_assertions;
-use crate::judge::deadlines::{in_each_window, with_missed_deadline};
+use crate::judge::cuts::judge_in_parts;
+use crate::judge::deadlines::with_silence_at_deadline;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
 use crate::judge::scripts::judge_script;
-use crate::judge::served::{Demand, demand_of};
+use crate::judge::served::{Demand, demand_for, windows_of_calls};
 use crate::judge::server_errors::with_server_errors;
 use crate::judge::shared_objects::judge_together;
 use crate::judge::test_commands::{judge_test, own_failure};
 use crate::judge::verdicts::decided;
 use crate::judge::{accounts, completeness, exits, observations};
-use crate::model::descriptor::{JudgedBy, WorkEffect};
+use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::{ServiceEvidence, history_evidence};
@@ -102,7 +102,7 @@ fn measure_all(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>], stated: 
 
 fn measure(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>], clause: &Clause) -> Vec<Judged> {
     let phase = clause.phase;
-    let subject = clause.subject.as_ref().map(|subject| subject.value.as_str());
+    let subject = clause.subject();
 
     let only = match &clause.what.judged_by {
         JudgedBy::EachService(it) => {
@@ -113,15 +113,17 @@ fn measure(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>], clause: &Cla
         JudgedBy::AgainstStore(it, store) => {
             judge_against_store(run, services, (phase, it), subject, store.as_deref())
         }
-        JudgedBy::Callers(it) => judge_callers_undiluted(run, it, clause),
+        JudgedBy::Callers(it) => {
+            judge_in_parts(run, clause, |load, windows| judge_callers(load, it, clause, windows))
+        }
         JudgedBy::Stores(comparison) => Comparison::new(run, clause, comparison).judge(clause),
         JudgedBy::Script(name) => judge_script(run, clause, &name.value).into(),
         JudgedBy::Test(_) => judge_test(run, clause).into(),
         JudgedBy::Assertions => judge_assertions(run, clause).into(),
         JudgedBy::Exits(limit) => exits::judge_exits(run, clause, limit.value).into(),
-        JudgedBy::Observations(judge) => {
-            in_each_window(run, clause, |windows| observations::assess(run, services, clause, &**judge, windows))
-        }
+        JudgedBy::Observations(judge) => judge_in_parts(run, clause, |load, windows| {
+            observations::assess(load, windows, services, clause, &**judge)
+        }),
     };
     vec![only]
 }
@@ -165,45 +167,18 @@ fn judge_followers(
     judged
 }
 
-/// Work that never ends may call a service for as long as the epilogue lasts, and so dilute its failures. Then the expectation also has
-/// to hold until the end of the load.
-fn judge_callers_undiluted(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clause) -> Judged {
-    let judge = |stops_with_load: bool| {
-        in_each_window(run, clause, |windows| {
-            let load = LoadWindow::new(run, windows, clause.phase);
-            judge_callers(if stops_with_load { load.until_end_of_load() } else { load }, expectation, clause, windows)
-        })
-    };
-
-    let whole = judge(false);
-    let may_be_diluted = clause.what.work_effect == WorkEffect::Calls && !run.ending.unfinished_work().is_empty();
-    if whole.finding.is_refuted() || !may_be_diluted {
-        return whole;
-    }
-    let under_load = judge(true);
-    if under_load.finding.is_refuted() { under_load } else { whole }
-}
-
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
 fn judge_callers(load: LoadWindow<'_>, expectation: &Expectation, clause: &Clause, windows: &Windows) -> Judged {
     let run = load.run;
     let FinishedRun { scenario, recording, recovery, .. } = run;
-    let simulation = run.worked_simulation();
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
 
-    // The calls to a service count however long after the load they are made.
-    let later = callers.named.and_then(|named| Some(load.after_load(*load.nodes(Some(named)).first()?)));
-    let prolonged = later.filter(|later| !later.is_empty()).map(|later| windows.prolonged(phase, later.end));
-    let windows = prolonged.as_ref().unwrap_or(windows);
+    let windows = &*windows_of_calls(load, callers, windows, phase);
 
     let (finding, lead) = if expectation.is_of_strain() {
         judge_load(load, (expectation, clause), callers.loaded())
     } else {
-        let Demand { history, unserved } = match symptom(expectation) {
-            Some(Symptom::Unanswered) => demand_of(load, callers, Span::MAX),
-            Some(Symptom::Late(limit)) => demand_of(load, callers, limit),
-            _ => Demand { history: callers.history(scenario, recording, simulation), unserved: Default::default() },
-        };
+        let Demand { history, unserved } = demand_for(load, callers, expectation);
         let groups = recording.folded().groups.iter();
         let folded: Vec<_> = groups.filter(|group| callers.contains(scenario, recording, &group.example)).collect();
 
@@ -211,7 +186,7 @@ fn judge_callers(load: LoadWindow<'_>, expectation: &Expectation, clause: &Claus
             let evidence = history_evidence(scenario, history, windows, recovery.as_ref());
             let finding = Finding::of_demand(expectation, phase, &evidence, (&folded, unserved));
             match scenario.hypothesis.has_deadline(phase) {
-                true => with_missed_deadline(finding, expectation, history, windows.of(phase)),
+                true => with_silence_at_deadline(finding, expectation, history, windows.of(phase)),
                 false => finding,
             }
         };

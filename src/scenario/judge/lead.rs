@@ -1,7 +1,7 @@
 //! The input that judges pass to the explanations: each finding with a lead, which says where to look for the cause.
 
 use partita_check::finding::Finding;
-use partita_check::{Expectation, LiveReplicas};
+use partita_check::{Expectation, Interval, LiveReplicas};
 use partita_host::{Key, NodeId, Request, Value};
 use partita_kernel::{Span, Time};
 use partita_load::History;
@@ -32,8 +32,8 @@ pub(crate) enum Lead {
     StuckProbes,
     /// The calls that hold the work for which the check has waited.
     StuckCalls(StuckCalls),
-    /// The busiest replica, if each replica is judged by itself.
-    BusyReplica(NodeId),
+    /// The busiest replica or the replicas of the busiest service, and their busiest stretch unless that is the whole phase.
+    Busy(Vec<NodeId>, Option<Interval>),
     /// Another expectation about the load of a client or service, or of all.
     Strain(Expectation, Option<Named>),
     /// A history of two operations: an outdated read, and the write that it missed.

@@ -1,14 +1,13 @@
 //! Judges the expectations of load, and lists what their measured values leave out.
 
-use std::cmp::Reverse;
 use std::ops::Range;
 
 use partita_check::finding::{Finding, Omission, Reason, Text, text};
-use partita_check::{Expectation, Interval, Strain, Verdict, by_number};
-use partita_host::ReplicaLoad;
+use partita_check::{Expectation, Strain, by_number};
 use partita_kernel::{Span, Time};
 
 use crate::judge::accounts;
+use crate::judge::busy::judge_busy;
 use crate::judge::lead::Lead;
 use crate::judge::message_waits::with_waits_of_messages;
 use crate::judge::stalls::{shortfall, suppressed};
@@ -22,18 +21,14 @@ pub(crate) fn judge_load(
     (expectation, clause): (&Expectation, &Clause),
     named: Option<Named>,
 ) -> (Finding, Option<Lead>) {
+    if let Expectation::Busy { at_most } = *expectation {
+        return judge_busy(&load, (at_most, clause), named);
+    }
+
     let judge = |strain: &Strain| Finding::of_strain(expectation, clause.phase, Some(strain));
     let strain = load.strain(expectation, named);
     let finding = Finding::of_strain(expectation, clause.phase, strain.as_ref());
     let finding = match expectation {
-        Expectation::Busy { .. } => {
-            let by_replica = if clause.what.is_per_replica { busiest_replica } else { with_busy_replicas };
-            let judge_window = |load: &LoadWindow<'_>| {
-                let mean = Finding::of_strain(expectation, clause.phase, load.strain(expectation, named).as_ref());
-                by_replica(mean, load, named, judge)
-            };
-            by_replica(finding, &load, named, judge).omitting(idle_end(load, named, judge_window))
-        }
         Expectation::Hits { .. } => with_absent_reads(finding, &load, named, judge),
         Expectation::Waited { .. } | Expectation::Waiting { .. } => {
             with_waits_of_messages(finding, (&load, expectation), named, judge)
@@ -42,84 +37,9 @@ pub(crate) fn judge_load(
     };
     let lead = match strain.and_then(|strain| load.place_of(&strain)) {
         Some((node, when)) => Some(Lead::Wait(node, when)),
-        None if clause.what.is_per_replica => {
-            by_busy_share(&load, named).first().map(|it| Lead::BusyReplica(it.node))
-        }
         None => Some(Lead::Strain(expectation.clone(), named)),
     };
     (finding, lead)
-}
-
-/// Returns a doubt if `busy` is refuted until a client stops sending, as when a log of ten minutes runs for an hour.
-fn idle_end(
-    load: LoadWindow<'_>,
-    named: Option<Named>,
-    judge: impl Fn(&LoadWindow<'_>) -> Finding,
-) -> Option<Omission> {
-    let scenario = load.run.scenario;
-    for (client, end) in scenario.early_ends() {
-        if !load.services(named).any(|service| scenario.routes.leads_to(client.service, service)) {
-            continue;
-        }
-
-        let begun = load.intervals.iter().filter(|interval| interval.start < end);
-        let intervals: Vec<_> = begun.map(|it| Interval { start: it.start, end: it.end.min(end) }).collect();
-        let mut under_load = load.until_end_of_load();
-        under_load.intervals = &intervals;
-
-        let finding = judge(&under_load);
-        if finding.is_refuted() {
-            let (name, share) = (client.name.as_str(), finding.observed);
-            let words = text!("the time after \"{}\" stops sending at {}; until then it is {}", name, end, share);
-            return Some(Omission { reason: Reason::IdleEnd, count: 1, words, could_change_verdict: true });
-        }
-    }
-    None
-}
-
-/// Returns the loads of the replicas that ran, the busiest first.
-fn by_busy_share(load: &LoadWindow<'_>, named: Option<Named>) -> Vec<ReplicaLoad> {
-    let mut replicas = load.loads(&load.loaded_nodes(named));
-    replicas.retain(|replica| !replica.core_time.is_zero());
-    replicas.sort_unstable_by_key(|replica| (Reverse(replica.busy_share()), replica.node));
-    replicas
-}
-
-const fn busy_time(replica: &ReplicaLoad) -> Strain {
-    Strain::Busy { computed: replica.busy, cores: replica.core_time }
-}
-
-/// Replaces the finding on the mean of `busy` by that on the busiest replica.
-fn busiest_replica(
-    mean: Finding,
-    load: &LoadWindow<'_>,
-    named: Option<Named>,
-    judge: impl Fn(&Strain) -> Finding,
-) -> Finding {
-    let (replicas, expected) = (by_busy_share(load, named), text!("{} at each replica", mean.expected));
-    let Some(busiest) = replicas.first() else { return Finding { expected, ..mean } };
-    let (finding, name) = (judge(&busy_time(busiest)), Text::node(load.run.simulation.name(busiest.node)));
-    let explanation = finding.explanation.clone().then(Some(text!("That is the busiest replica, {}.", name)));
-    Finding { expected, explanation, ..finding }.judging(replicas.len() as u64)
-}
-
-/// Names the replicas above the limit, which the mean of `busy` hides.
-fn with_busy_replicas(
-    mean: Finding,
-    load: &LoadWindow<'_>,
-    named: Option<Named>,
-    judge: impl Fn(&Strain) -> Finding,
-) -> Finding {
-    let replicas = by_busy_share(load, named);
-    let above = replicas.iter().take_while(|replica| judge(&busy_time(replica)).verdict != Verdict::Holds).count();
-    let Some(busiest) = replicas.first().filter(|_| replicas.len() > 1) else { return mean };
-    let (name, share) = (Text::node(load.run.simulation.name(busiest.node)), judge(&busy_time(busiest)).observed);
-    let subject = match above {
-        1 => text!("1 replica above the limit, {} at {}", name, share),
-        _ => text!("{} replicas above the limit, the busiest {} at {}", above, name, share),
-    };
-    let words = text!("{} (`\"each\": true` judges each replica instead of the mean)", subject);
-    mean.omitting([Omission { reason: Reason::BusyReplica, count: above as u64, words, could_change_verdict: true }])
 }
 
 /// Adds the reads that the cache did not serve, and lists those that their callers held back.
@@ -150,10 +70,24 @@ fn with_absent_reads(
         let with_them = judge(&Strain::Hits { hits: reads.hits, reads: judged + omission.count });
         Omission { could_change_verdict: with_them.verdict != finding.verdict, ..omission }
     });
+    let cold = cold_misses(&finding, reads, &judge);
     Finding { explanation: finding.explanation.clone().then(unserved), ..finding }
         .judging(judged)
         .omitting([Omission { reason: Reason::OwnLimit, count: held_back, words, could_change_verdict }])
         .omitting(suppressed)
+        .omitting(cold)
+}
+
+/// Returns the misses of a cache that was still filling, if only they refute a check.
+fn cold_misses(finding: &Finding, reads: CacheReads, judge: impl Fn(&Strain) -> Finding) -> Option<Omission> {
+    debug_assert!(reads.cold <= reads.misses);
+    let when_warm = judge(&Strain::Hits { hits: reads.hits + reads.cold, reads: reads.hits + reads.misses });
+    if !finding.is_refuted() || when_warm.is_refuted() {
+        return None;
+    }
+
+    let words = text!("{} while the cache was still filling", Text::count(reads.cold, "first read"));
+    Some(Omission { reason: Reason::ColdCache, count: reads.cold, words, could_change_verdict: true })
 }
 
 /// Estimates the reads that were not sent while no caller could reach the named cache.

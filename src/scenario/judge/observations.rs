@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use partita_call::refusal_counts;
 use partita_check::finding::FindingSubject;
-use partita_check::{Subject, Windows};
+use partita_check::{Phase, Subject, Windows};
 
 use crate::judge::lead::{Judged, Lead};
 use crate::model::hypothesis::Clause;
@@ -17,12 +17,13 @@ use crate::observe::load::{LoadWindow, Named};
 
 /// Runs a judge on the observations of a clause's subject.
 pub(crate) fn assess(
-    run: &FinishedRun<'_>,
+    load: LoadWindow<'_>,
+    windows: &Windows,
     services: &[ServiceEvidence<'_>],
     clause: &Clause,
     judge: &dyn Judge,
-    windows: &Windows,
 ) -> Judged {
+    let run = load.run;
     let FinishedRun { scenario, recording, batches, .. } = run;
     let (Clause { phase, what, .. }, whole) = (clause, &recording.history);
     let callers = CallerFilter::of(scenario, clause);
@@ -38,13 +39,20 @@ pub(crate) fn assess(
     let own = || own.get_or_init(|| callers.history(scenario, recording, run.worked_simulation())).as_ref();
     let history = || own().map_or(whole, |(history, _)| history);
     let counts = declared_counts(scenario);
-    let load = LoadWindow::new(run, windows, *phase);
+
+    // A bound on an average is also judged for the time with load alone.
+    let is_whole_run = windows.of(Phase::Always) == run.windows.of(Phase::Always);
+    let of_part = OnceCell::new();
+    let figures = || {
+        if is_whole_run { run.figures(services) } else { &of_part.get_or_init(|| run.figures_in(&load, windows))[..] }
+    };
+
     let observations = Observations {
         subject,
         phase: *phase,
         windows,
         history: &history,
-        figures: &|| run.figures(services),
+        figures: &figures,
         counts: &counts,
         batches,
         largest_lag: &|| load.largest_lag_among(callers.named),

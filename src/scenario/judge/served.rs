@@ -1,9 +1,10 @@
 //! The population of `availability` and `latency`: all that the callers wanted, whether or not it was sent.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use partita_check::by_number;
 use partita_check::finding::{Omission, Reason, Text, UnservedDemand, text};
+use partita_check::{Expectation, Phase, Windows, by_number};
 use partita_host::CallId;
 use partita_kernel::{Span, Time};
 use partita_load::{History, Operation, UnstartedOperation};
@@ -20,6 +21,33 @@ pub(crate) struct Demand {
     /// The operations and their indices in the run's history; `None` stands for that whole history.
     pub(crate) history: Option<(History, Vec<Option<usize>>)>,
     pub(crate) unserved: UnservedDemand,
+}
+
+/// Returns the windows in which the requests of some callers count. The calls to a service count however long after the load they
+/// are made.
+pub(super) fn windows_of_calls<'w>(
+    load: LoadWindow<'_>,
+    callers: CallerFilter,
+    windows: &'w Windows,
+    phase: Phase,
+) -> Cow<'w, Windows> {
+    let later = callers.named.and_then(|named| Some(load.after_load(*load.nodes(Some(named)).first()?)));
+    match later {
+        Some(later) if !later.is_empty() => Cow::Owned(windows.prolonged(phase, later.end)),
+        _ => Cow::Borrowed(windows),
+    }
+}
+
+/// Returns the requests of some callers that an expectation judges.
+pub(super) fn demand_for(load: LoadWindow<'_>, callers: CallerFilter, expectation: &Expectation) -> Demand {
+    match *expectation {
+        Expectation::Availability { .. } => demand_of(load, callers, Span::MAX),
+        Expectation::Latency { at_most, .. } => demand_of(load, callers, at_most),
+        _ => {
+            let history = callers.history(load.run.scenario, &load.run.recording, load.simulation());
+            Demand { history, unserved: UnservedDemand::default() }
+        }
+    }
 }
 
 /// Returns the demand of the callers. `limit` is that of a latency: an operation that has waited longer for a session is late.

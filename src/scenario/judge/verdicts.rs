@@ -4,6 +4,7 @@ use partita_check::finding::decision::{Decision, Doubt};
 use partita_check::{Class, Verdict};
 
 use crate::judge::completeness::{describe_window, missing_window};
+use crate::judge::lasting_load::lasting_load;
 use crate::judge::later_evidence::unfollowed_faults;
 use crate::judge::lead::{Judged, Lead};
 use crate::judge::stuck_calls::stuck_calls_on_path;
@@ -33,7 +34,8 @@ pub(super) fn decided(
         if doubts.is_empty() {
             let unfollowed = unfollowed_faults(run, services, clause, &finding);
             let unfinished = unfinished_work(run, clause, &finding);
-            finding.not_judged.extend(unfollowed.into_iter().chain(unfinished));
+            let lasting = lasting_load(run, clause, &finding);
+            finding.not_judged.extend(unfollowed.into_iter().chain(unfinished).chain(lasting));
         }
         doubts.extend(finding.doubts());
         stuck = stuck_calls_on_path(run, clause, &finding);

@@ -25,6 +25,7 @@ pub(crate) struct Descriptor {
     pub(crate) depends_on_load: bool,
     pub(crate) rests_on: RestsOn,
     pub(crate) work_effect: WorkEffect,
+    pub(crate) load_effect: LoadEffect,
     pub(crate) traits: CheckTraits,
     pub(crate) needs: NeededEvidence,
     pub(crate) judged_by: JudgedBy,
@@ -104,6 +105,36 @@ impl WorkEffect {
             (FigureExtent::GivenUp, _) | (_, Some(FigureSymptom::LostWrites)) => Self::OnePerItem,
             (_, Some(FigureSymptom::Notices)) => Self::Notices(Span::MAX),
             (FigureExtent::Work | FigureExtent::Abandoned, _) => Self::Unbounded,
+        }
+    }
+}
+
+/// The way in which the measured value of an expectation depends on the load.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum LoadEffect {
+    None,
+    /// It is a maximum or a count, which a heavier load makes worse.
+    Extreme,
+    /// It is a share, a mean or a quantile. A heavier load makes it worse, and a time with little load dilutes it.
+    Average,
+}
+
+impl LoadEffect {
+    const fn of(expectation: &Expectation) -> Self {
+        match expectation {
+            Expectation::Waiting { .. } | Expectation::Waited { .. } | Expectation::Age { .. } => Self::Extreme,
+            _ if expectation.is_of_load() => Self::Average,
+            _ => Self::None,
+        }
+    }
+
+    /// Returns the effect on a figure with a lower bound, an upper bound, or both. More load cannot refute that waits are long.
+    pub(crate) fn on_figure(name: &str, has_lower_bound: bool, has_upper_bound: bool) -> Self {
+        let is_guarded = |row: &FigureSpec| if row.is_worse_if_lower { has_lower_bound } else { has_upper_bound };
+        match FigureSpec::named(name) {
+            Some(row) if is_guarded(row) && row.is_average() => Self::Average,
+            Some(row) if is_guarded(row) && row.depends_on_load() => Self::Extreme,
+            _ => Self::None,
         }
     }
 }
@@ -188,6 +219,7 @@ impl Descriptor {
             depends_on_load: true,
             rests_on: RestsOn::State,
             work_effect: WorkEffect::None,
+            load_effect: LoadEffect::None,
             traits: CheckTraits::default(),
             needs: NeededEvidence { load: true, ..NeededEvidence::default() },
             judged_by: JudgedBy::Observations(Arc::new(judge)),
@@ -308,6 +340,7 @@ impl From<&Expectation> for Descriptor {
             depends_on_load: depends_on_load(expectation),
             rests_on: RestsOn::of(expectation),
             work_effect: WorkEffect::of(expectation),
+            load_effect: LoadEffect::of(expectation),
             traits: expectation.into(),
             needs,
             judged_by,
@@ -327,6 +360,7 @@ impl From<StoreComparison> for Descriptor {
             depends_on_load: false,
             rests_on: RestsOn::State,
             work_effect: WorkEffect::FinalState,
+            load_effect: LoadEffect::None,
             traits: finality.into(),
             needs: NeededEvidence::default(),
             judged_by: JudgedBy::Stores(comparison),

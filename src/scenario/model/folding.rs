@@ -64,7 +64,9 @@ impl Scenario {
         let has_final_reads = self.final_reads || !self.possibly_opaque_stores.is_empty();
         let is_drawn_by_hunt = self.deep.is_some() || self.deep_run.is_some();
 
-        self.hypothesis.clauses().iter().all(|clause| self.is_judged_by_sums(clause))
+        // A folded group has a bit for each check.
+        self.hypothesis.clauses().len() <= u64::BITS as usize
+            && self.hypothesis.clauses().iter().all(|clause| self.is_judged_by_sums(clause))
             && self.clients.iter().all(|client| client.written.batch.is_none())
             && !(has_final_reads || is_drawn_by_hunt || self.has_own_kinds || self.has_processes())
             && !(folding.reads_data && self.follows_writes())

@@ -3,7 +3,7 @@
 use partita_check::{Expectation, Phase};
 use partita_kernel::{Gather, Span};
 
-use crate::model::descriptor::{Descriptor, JudgedBy, NeededEvidence};
+use crate::model::descriptor::{Descriptor, JudgedBy, LoadEffect, NeededEvidence};
 use crate::reader::input::Spanned;
 
 /// The expectations of a run.
@@ -55,6 +55,10 @@ impl Clause {
             JudgedBy::Observations(_) | JudgedBy::Stores(_) => None,
             JudgedBy::Script(_) | JudgedBy::Exits(_) | JudgedBy::Test(_) | JudgedBy::Assertions => None,
         }
+    }
+
+    pub(crate) fn subject(&self) -> Option<&str> {
+        self.subject.as_ref().map(|subject| subject.value.as_str())
     }
 
     pub(crate) const fn is_liveness(&self) -> bool {
@@ -121,6 +125,15 @@ impl Hypothesis {
 
     pub(crate) fn has_any_for_deep(&self) -> bool {
         self.clauses().iter().any(|clause| clause.is_judged_under_deep(self))
+    }
+
+    pub(crate) fn has_check_of_load(&self) -> bool {
+        self.clauses().iter().any(|clause| clause.what.load_effect != LoadEffect::None)
+    }
+
+    /// Whether a check reads the measures of the host for single stretches of the load.
+    pub(crate) fn measures_stretches(&self) -> bool {
+        self.clauses().iter().any(|clause| clause.what.load_effect == LoadEffect::Average && clause.what.needs.load)
     }
 
     /// Whether the windows of a phase begin at a deadline.

@@ -40,5 +40,7 @@ pub(crate) mod scenario;
 pub(crate) mod scope_search;
 pub(crate) mod service;
 pub(crate) mod shards;
+pub(crate) mod stretches;
 pub(crate) mod topology;
+mod unsent_load;
 pub(crate) mod variation;

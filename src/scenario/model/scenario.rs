@@ -156,6 +156,8 @@ pub(crate) struct RunContext {
     pub(crate) waits_briefly: bool,
     /// For the ids of some faults, the crash site at which each starts instead of its instant, and how much sooner that may be.
     pub(crate) aims: BTreeMap<String, (String, Span)>,
+    /// Whether a search has chosen the part of the load that runs, so that the rest of a log or a schedule is no doubt.
+    pub(crate) has_chosen_load: bool,
     /// How its runs fold their history, if they do.
     pub(crate) folding: Option<Folding>,
 }
@@ -436,6 +438,13 @@ impl Scenario {
         self
     }
 
+    /// Returns this scenario as a search has shortened it on purpose.
+    #[must_use]
+    pub const fn with_chosen_load(mut self) -> Self {
+        self.context.has_chosen_load = true;
+        self
+    }
+
     /// Returns this scenario with faults that wait for crash sites. The resolved scenario of its run has their instants.
     #[must_use]
     pub fn with_aims(mut self, aims: BTreeMap<String, (String, Span)>) -> Self {
@@ -529,12 +538,6 @@ impl Scenario {
     /// Whether it has clients and all of them follow a script, as in a shrunk failure. Every seed then has the same operations.
     pub fn has_only_scripts(&self) -> bool {
         !self.clients.is_empty() && self.clients.iter().all(|it| matches!(it.written.workload, Workload::Scripted(_)))
-    }
-
-    /// Returns the clients whose log or schedule ends before `duration`, each with that instant.
-    pub(crate) fn early_ends(&self) -> impl Iterator<Item = (&ClientSpec, Time)> {
-        let limit = Time::ZERO + self.duration;
-        self.clients.iter().filter_map(move |it| Some((it, it.written.schedule.as_ref()?.end_before(limit)?)))
     }
 
     /// Returns the columns of the figures that the file wants plotted.

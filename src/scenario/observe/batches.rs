@@ -1,11 +1,12 @@
 //! The progress and the figures of batch jobs.
 
-use partita_check::{Figure, Quantity, Subject, Windows};
+use partita_check::{Figure, Interval, Quantity, Subject, Windows};
 use partita_kernel::{Span, Time};
 use partita_load::Recording;
 
 use crate::model::observations::{BatchProgress, COMPLETION_TIME};
 use crate::model::scenario::{ClientSpec, Scenario};
+use crate::model::stretches::PlannedLoad;
 
 /// Returns the progress of each batch job in a run that ended at `end`.
 pub(crate) fn progress<'a>(scenario: &'a Scenario, recording: &Recording, end: Time) -> Vec<BatchProgress<'a>> {
@@ -30,9 +31,20 @@ pub(crate) fn progress<'a>(scenario: &'a Scenario, recording: &Recording, end: T
     (0..).zip(&scenario.clients).filter_map(of_client).collect()
 }
 
+/// Ends the planned load of each job that has finished.
+pub(crate) fn end_loads(scenario: &Scenario, batches: &[BatchProgress<'_>], planned: &mut PlannedLoad) {
+    let clients = (0..scenario.clients.len()).filter(|&client| scenario.clients[client].written.batch.is_some());
+    for (client, job) in clients.zip(batches).filter(|(_, job)| has_ended(job)) {
+        planned.end_batch(client, Interval { start: job.start, end: job.last_end }, job.items);
+    }
+}
+
+const fn has_ended(job: &BatchProgress<'_>) -> bool {
+    job.answered + job.failed + job.lost >= job.items
+}
+
 /// Returns the windows from the first start to the last end of the jobs, if they are the whole load and have all ended early.
 pub(crate) fn windows_of_load(scenario: &Scenario, batches: &[BatchProgress<'_>]) -> Option<Windows> {
-    let has_ended = |job: &BatchProgress<'_>| job.answered + job.failed + job.lost >= job.items;
     if batches.len() < scenario.clients.len() || !batches.iter().all(has_ended) {
         return None;
     }

@@ -1,14 +1,17 @@
 //! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
 use partita_check::{
-    Figure, FigureSpec, Phase, Population, Quantity, load_figures, mean_latency_of, performance_figures,
+    Figure, FigureSpec, Metrics, Phase, Population, Quantity, Windows, load_figures, mean_latency_of,
+    performance_figures,
 };
 use partita_host::WAITING_SHARE;
 use partita_kernel::Arrange;
+use partita_load::Counted;
 
 use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
+use crate::observe::load::LoadWindow;
 use crate::observe::{batches, elections, endpoints, measures, outages};
 use crate::run::ending::Moment;
 
@@ -32,6 +35,24 @@ impl FinishedRun<'_> {
             self.figures(services).to_vec()
         };
         figures.retain(|figure| names.contains(&figure.name));
+        figures
+    }
+
+    /// Returns the figures of load for a part of the run, among them all [averages](FigureSpec::is_average).
+    pub(crate) fn figures_in(&self, load: &LoadWindow<'_>, windows: &Windows) -> Vec<Figure> {
+        let Self { scenario, recording, .. } = self;
+        let history = (self.history(), &recording.folded().groups[..]);
+        let metrics = Metrics::in_phase(Counted::all(history.0, history.1), windows, Phase::Always);
+        let populations = &mut Vec::new();
+
+        let mut figures =
+            load_figures(&metrics, history, windows, scenario.clients.len(), (&[], &self.overdue), populations);
+        figures.extend(measures::figures(load, &self.guards, populations));
+        figures.extend(endpoints::figures(scenario, recording, windows, populations));
+        figures.extend(performance_figures(&metrics, history, windows, populations));
+        for (index, client) in (0..).zip(&scenario.clients) {
+            figures.push(mean_latency_of(&client.name, recording.counted_of(index), windows));
+        }
         figures
     }
 

@@ -15,6 +15,7 @@ use crate::model::memory::ExpectedLoad;
 use crate::model::observations::BatchProgress;
 use crate::model::revision::ForeignFailure;
 use crate::model::scenario::{Home, Scenario};
+use crate::model::stretches::PlannedLoad;
 use crate::observe::aftermath::Aftermath;
 use crate::observe::guard_uses::{GuardUse, guard_uses};
 use crate::observe::outage_scan::OutageScans;
@@ -24,6 +25,7 @@ use crate::run::draws::Draws;
 use crate::run::ending::Ending;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::load_ends::LoadEnds;
+use crate::run::load_samples::LoadSamples;
 use crate::run::open_work::OpenWork;
 use crate::run::overtime::HinderedWork;
 use crate::run::reach::Reach;
@@ -54,6 +56,11 @@ pub(crate) struct FinishedRun<'a> {
     /// The end of the window for figures of work. It leaves out the final reads, unless other work went on beside them.
     pub(crate) end_of_work: Time,
     pub(crate) load_ends: LoadEnds,
+    /// The stretches of the load, with the true ends of batch jobs.
+    pub(crate) planned_load: PlannedLoad,
+    /// The instants at which the rate of each client changes substantially.
+    pub(crate) rate_changes: Vec<Vec<Time>>,
+    pub(crate) load_samples: LoadSamples,
     /// The work whose fault was cut short by a limit of the overtime.
     pub(crate) spared_work: Vec<HinderedWork>,
     /// The span trees of the requests, if the run kept them.
@@ -126,6 +133,15 @@ impl<'a> FinishedRun<'a> {
             if ended_early.is_none() { OpenWork::all(scenario, &simulation, &sealed) } else { Vec::new() };
         let has_deadline = scenario.settle_is_deadline();
 
+        let mut planned_load = active.planned_load;
+        let rate_changes = (0..scenario.clients.len()).map(|client| planned_load.changes(scenario, client)).collect();
+        let batches = batches::progress(scenario, &recording, now);
+        batches::end_loads(scenario, &batches, &mut planned_load);
+
+        // Figures leave the final reads out by their times.
+        let end_of_load = scenario.measured_time().end;
+        debug_assert!(final_reads.iter().all(|read| read.intended > end_of_load));
+
         let final_reads_start = final_reads.iter().map(|read| read.intended).min().unwrap_or(Time::MAX);
         Self {
             ending: Ending { sealed, has_deadline, open_work, epilogue: None, is_cut_short: ended_early.is_some() },
@@ -143,7 +159,10 @@ impl<'a> FinishedRun<'a> {
             ),
             folded_outages: None,
             unavailable_by_design: OnceCell::new(),
-            batches: batches::progress(scenario, &recording, now),
+            batches,
+            planned_load,
+            rate_changes,
+            load_samples: active.load_samples,
             figures: OnceCell::new(),
             system_calls: active.processes.as_ref().map_or(0, |it| it.system_calls()),
             processes: active.processes,

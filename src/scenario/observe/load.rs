@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use partita_check::{BILLION, Expectation, Interval, Phase, Strain, Windows};
+use partita_check::{Expectation, Interval, Phase, Strain, Windows};
 use partita_host::{
     CACHE_HITS, CACHE_MISSES, CONNECTIONS, CacheCorrections, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId,
     REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation, shard_name,
@@ -29,6 +29,8 @@ pub(crate) struct CacheReads {
     pub(crate) unserved: u64,
     /// The reads that a limit of their caller kept from the cache.
     pub(crate) held_back: u64,
+    /// The misses that a warm cache need not have had.
+    pub(crate) cold: u64,
 }
 
 /// The name of a handler's counter of the requests that it dropped before any work, because their callers had given up.
@@ -77,6 +79,7 @@ impl<'a> LoadWindow<'a> {
     pub(crate) fn new(run: &'a FinishedRun<'a>, windows: &'a Windows, phase: Phase) -> Self {
         let intervals = windows.of(phase);
         let end_of_load = Time::ZERO + run.scenario.duration;
+        debug_assert!(intervals.array_windows().all(|[one, next]| one.end <= next.start), "{intervals:?}");
 
         let end_of_phase = match phase {
             _ if intervals.last().is_none_or(|last| last.end <= end_of_load) => end_of_load,
@@ -104,7 +107,7 @@ impl<'a> LoadWindow<'a> {
         self.run.worked_simulation()
     }
 
-    /// Measures the quantity that a load expectation limits, for the named client or service, or else for all. Returns `None`
+    /// Measures the quantity that a load expectation other than `busy` limits, for the named client or service, or else for all. Returns `None`
     /// if there was no such load.
     pub(crate) fn strain(&self, expectation: &Expectation, named: Option<Named>) -> Option<Strain> {
         let place = |node: NodeId, at: Time| (self.simulation().name(node).to_owned(), at);
@@ -116,15 +119,6 @@ impl<'a> LoadWindow<'a> {
             (Expectation::Attempts { .. }, _) => {
                 let (sent, operations) = self.attempts_of(named);
                 Strain::Attempts { sent, operations }
-            }
-            (Expectation::Busy { .. }, _) => {
-                // The idle cores of one service cannot do the work of another.
-                let loaded = self.services(named).filter(|&service| self.is_loaded(service));
-                let of_service = |service| self.busy_nodes(&Vec::from_iter(self.replicas_meant(service, named)));
-                let (computed, cores) = loaded.filter_map(of_service).max_by_key(|&(computed, cores)| {
-                    (u128::from(computed.as_nanos()) * u128::from(BILLION)).checked_div(cores.as_nanos().into())
-                })?;
-                Strain::Busy { computed, cores }
             }
             (Expectation::Wasted { .. }, _) => self.wasted(named),
             (Expectation::Hits { .. }, _) => {
@@ -246,10 +240,10 @@ impl<'a> LoadWindow<'a> {
         self.services(named).flat_map(|service| self.replicas_meant(service, named)).collect()
     }
 
-    /// Like [`Self::nodes`], without the services that had no load.
-    pub(crate) fn loaded_nodes(&self, named: Option<Named>) -> Vec<NodeId> {
+    /// Returns those of the named services that had load, each with the replicas that are meant.
+    pub(crate) fn loaded_services(&self, named: Option<Named>) -> impl Iterator<Item = (usize, Vec<NodeId>)> {
         let loaded = self.services(named).filter(|&service| self.is_loaded(service));
-        loaded.flat_map(|service| self.replicas_meant(service, named)).collect()
+        loaded.map(move |service| (service, self.replicas_meant(service, named).collect()))
     }
 
     /// Returns the reads from the named cache, or from all caches.
@@ -263,11 +257,13 @@ impl<'a> LoadWindow<'a> {
                 || self.replicas_meant(service, None).any(has_counted)
         };
         let nodes = self.services(named).filter(counts_hits).flat_map(|service| self.replicas_meant(service, named));
-        let CacheCorrections { void_hits, void_misses, unserved, held_back, .. } =
+        let CacheCorrections { void_hits, void_misses, unserved, held_back, first_fills } =
             nodes.map(|node| simulation.cache_corrections(node, &self.window(node))).sum();
+        let own_misses = self.count(named, CACHE_MISSES);
         CacheReads {
             hits: self.count(named, CACHE_HITS).saturating_add_signed(-void_hits),
-            misses: self.count(named, CACHE_MISSES).saturating_add_signed(unserved - void_misses),
+            misses: own_misses.saturating_add_signed(unserved - void_misses),
+            cold: own_misses.saturating_add_signed(-void_misses).min(first_fills.cast_unsigned()),
             unserved: unserved.try_into().unwrap_or(0),
             held_back: held_back.try_into().unwrap_or(0),
         }
@@ -325,6 +321,7 @@ impl<'a> LoadWindow<'a> {
         if !is_material || !time.is_zero() && product(longer_busy, time) <= product(busy, longer_time) {
             return None;
         }
+        debug_assert!(prolonged.iter().all(|load| load.busy <= load.core_time));
         replicas.copy_from_slice(&prolonged);
         Some(end)
     }

@@ -21,6 +21,7 @@ pub(crate) mod load;
 pub(crate) mod measures;
 pub(crate) mod outage_scan;
 pub(crate) mod outages;
+pub(crate) mod overloads;
 pub(crate) mod resolve;
 pub(crate) mod rollouts;
 pub(crate) mod route_state;

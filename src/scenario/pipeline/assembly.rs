@@ -1,10 +1,10 @@
 //! Builds the [`Run`], which outlives its scenario and its simulation.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Class, Phase, Verdict};
 use partita_host::{End, NodeId};
-use partita_kernel::Gather;
+use partita_kernel::{Gather, Time};
 
 use crate::explain::findings::Check;
 use crate::explain::mistakes::spared_by_chaos;
@@ -57,6 +57,7 @@ pub(super) fn assemble(
     let turns = finished.faults.iter().zip(finished.injector.turns()).filter(|(_, turns)| !turns.is_empty());
     let turns = turns.map(|(fault, turns)| (fault.id.clone(), turns.to_vec())).gather();
     let backlogs = backlogs(&finished);
+    let overloaded_services = overloaded_services(&finished);
     let has_unfinished_work = !finished.ending.unfinished_work().is_empty();
 
     let (gauges, exchanges) = if finished.has_trace() {
@@ -142,6 +143,7 @@ pub(super) fn assemble(
         lacks_audit: false,
         epilogue_events,
         backlogs,
+        overloaded_services,
         has_unfinished_work,
         has_skipped_epilogue: sealed.has_skipped_epilogue,
         spans,
@@ -191,6 +193,11 @@ fn backlogs(run: &FinishedRun<'_>) -> BTreeMap<String, u64> {
         }
     }
     backlogs
+}
+
+fn overloaded_services(run: &FinishedRun<'_>) -> BTreeSet<String> {
+    let lasting = run.overloads_before(Time::MAX).into_iter().filter(|overload| !overload.is_shed);
+    lasting.flat_map(|overload| overload.services).map(|service| run.scenario.services[service].name.clone()).gather()
 }
 
 fn waiting_tasks(run: &FinishedRun<'_>) -> Vec<(NodeId, String)> {

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use partita_check::{MeasuredTime, Phase, Windows};
+use partita_check::{Interval, MeasuredTime, Phase, Windows};
 use partita_host::EndpointId;
 use partita_kernel::{Span, Time};
 use partita_load::{FoldedGroup, LatencyCounter, Operation, Outcome, Recording};
@@ -23,6 +23,8 @@ pub(super) struct Folder {
     /// The length of the history at which the next step is due.
     next_step: usize,
     outages: OutageScans,
+    /// The time with load of each check, which that check judges by itself.
+    times_with_load: Vec<Vec<Interval>>,
 }
 
 /// The properties that the operations of a group share.
@@ -30,6 +32,8 @@ pub(super) struct Folder {
 struct GroupKey<'a> {
     /// Whether they are in each phase, as it is judged and as it is reported.
     phases: [[bool; 4]; 2],
+    /// A bit for each check in whose time with load they are.
+    under_load: u64,
     precedes_faults: bool,
     is_late: bool,
     counts_for_throughput: bool,
@@ -44,6 +48,7 @@ struct GroupKey<'a> {
 struct Step<'a> {
     scenario: &'a Scenario,
     windows: [Windows; 2],
+    times_with_load: &'a [Vec<Interval>],
     first_fault: Time,
     /// All operations that were due before this time have ended.
     until: Time,
@@ -53,7 +58,11 @@ impl Folder {
     pub(super) fn begin(active: &mut ActiveRun<'_>) -> Option<Self> {
         let step_size = usize::try_from(active.scenario.context.folding?.least_operations).unwrap_or(usize::MAX);
         active.simulation.set_folded_operations(0);
-        Some(Self { step_size, next_step: step_size, outages: OutageScans::new(active.scenario) })
+
+        let scenario = active.scenario;
+        let clauses = scenario.hypothesis.clauses().iter();
+        let times_with_load = clauses.map(|clause| scenario.time_with_load(&active.planned_load, clause)).collect();
+        Some(Self { step_size, next_step: step_size, outages: OutageScans::new(scenario), times_with_load })
     }
 
     /// Returns the outages among the operations that were due before the last step.
@@ -78,8 +87,9 @@ impl Folder {
 
         let (recording, until) = load.recording_to_fold(now);
         let first_fault = start_of_faults(&faults);
-        let step = Step { scenario, windows: windows(scenario, &faults).into(), first_fault, until };
-        self.scan(&step, recording);
+        let windows = windows(scenario, &faults).into();
+        let step = Step { scenario, windows, times_with_load: &self.times_with_load, first_fault, until };
+        Self::scan(&mut self.outages, &step, recording);
 
         let slowest_foldable = too_slow(&recording.history.operations, first_fault);
         let (groups, is_folded) = step.groups(recording, slowest_foldable);
@@ -93,7 +103,7 @@ impl Folder {
     }
 
     /// Passes the operations of a step to the measures that need them in the order of their due times.
-    fn scan(&mut self, step: &Step<'_>, recording: &mut Recording) {
+    fn scan(outages: &mut OutageScans, step: &Step<'_>, recording: &mut Recording) {
         let due = recording.folded().until()..step.until;
         let mut series = std::mem::take(&mut recording.folded_mut().series);
 
@@ -102,7 +112,7 @@ impl Folder {
         operations.sort_by_key(|it| (it.intended, it.invoked, it.client, it.number));
 
         for operation in operations {
-            self.outages.add_operation(operation);
+            outages.add_operation(operation);
             if step.windows[0].contains(Phase::Always, operation.intended) {
                 series.push(operation.outcome.is_answered().then(|| operation.latency()));
             }
@@ -165,7 +175,11 @@ impl Step<'_> {
         let Operation { client, number, request, intended, outcome, .. } = operation;
         let service = &self.scenario.services[self.scenario.clients[*client as usize].service];
         let measured = MeasuredTime::of(&self.windows[0]);
+        let is_within = |time: &[Interval]| {
+            time.get(time.partition_point(|it| it.end <= *intended)).is_some_and(|next| next.contains(*intended))
+        };
         GroupKey {
+            under_load: self.times_with_load.iter().fold(0, |bits, time| bits << 1 | u64::from(is_within(time))),
             phases: self.windows.each_ref().map(|windows| PHASES.map(|phase| windows.contains(phase, *intended))),
             precedes_faults: operation.completed < self.first_fault,
             is_late: measured.is_some_and(|time| time.is_late(operation)),

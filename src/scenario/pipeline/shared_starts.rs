@@ -13,11 +13,13 @@ use serde_json::Value;
 
 use crate::explain::outcome::Run;
 use crate::model::scenario::{SETTLE_IS_DEADLINE, Scenario};
+use crate::model::stretches::PlannedLoad;
 use crate::pipeline::needs::Needs;
-use crate::run::active::ActiveRun;
+use crate::run::active::{ActiveRun, starts_of_stretches};
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
 use crate::run::life_cycles::LifeCycles;
+use crate::run::load_samples::LoadSamples;
 use crate::run::reach::Reach;
 
 /// The limits on the number of the starts that are kept, and on their estimated memory.
@@ -58,6 +60,7 @@ struct StartKey {
     /// If calls are kept: the services whose reads are among them, and whether the reads of clients are.
     kept_reads: Option<(BTreeSet<usize>, bool)>,
     follows_writes: bool,
+    starts_of_stretches: Vec<Time>,
     slow_endpoints: Vec<(FaultId, EndpointId)>,
     /// The address of the flag that cancels the run.
     cancelled: Option<usize>,
@@ -69,6 +72,7 @@ struct Start {
     key: StartKey,
     simulation: Simulation,
     load: Load,
+    load_samples: LoadSamples,
     life_cycles: LifeCycles,
     reach: Reach,
     pending: Vec<(Time, EventClass)>,
@@ -113,6 +117,7 @@ impl SharedStarts {
             active.simulation = start.simulation.clone();
             active.simulation.limit_events(scenario.limits.events);
             active.load = start.load.clone();
+            active.load_samples = start.load_samples.clone();
             active.life_cycles = start.life_cycles.clone();
             active.reach = start.reach.clone();
             self.forks += 1;
@@ -148,6 +153,7 @@ impl SharedStarts {
             key,
             simulation: active.simulation.clone(),
             load: active.load.clone(),
+            load_samples: active.load_samples.clone(),
             life_cycles: active.life_cycles.clone(),
             reach: active.reach.clone(),
             pending,
@@ -176,6 +182,7 @@ impl StartKey {
             watches: [evidence.invariants, evidence.order, evidence.notes],
             kept_reads: reads.map(|reads| (reads.callees, reads.includes_clients)),
             follows_writes: scenario.follows_writes(),
+            starts_of_stretches: starts_of_stretches(scenario, &PlannedLoad::of(scenario)),
             slow_endpoints: scenario.slow_endpoints.clone(),
             cancelled: scenario.cancelled().map(|flag| std::ptr::from_ref(flag).addr()),
             design,

@@ -14,6 +14,7 @@ use crate::format::chaos::{CHAOS, DrawnChaos};
 use crate::model::faults::Heal;
 use crate::model::memory::ExpectedLoad;
 use crate::model::scenario::Scenario;
+use crate::model::stretches::PlannedLoad;
 use crate::run::clients::{initial_load, may_reuse_keys};
 use crate::run::deploy::RunOptions;
 use crate::run::draws::{Draws, draw_plan};
@@ -21,6 +22,7 @@ use crate::run::error::RunError;
 use crate::run::grace::Grace;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::load_ends::LoadEnds;
+use crate::run::load_samples::LoadSamples;
 use crate::run::open_work::OpenWork;
 use crate::run::overtime::{HinderedWork, Overtime};
 use crate::run::prober::PROBES;
@@ -76,6 +78,8 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) injector: Injector,
     pub(crate) draws: Draws,
     pub(crate) load: Load,
+    pub(crate) planned_load: PlannedLoad,
+    pub(crate) load_samples: LoadSamples,
     pub(crate) reach: Reach,
     pub(crate) stage: RunStage,
     /// The time at which the faults heal even if operations are still open, as those of a paused client may be.
@@ -194,10 +198,13 @@ impl<'a> ActiveRun<'a> {
         simulation.measure_calls(notifying);
         let caches = scenario.services.iter().filter(|service| service.what.declaration().is_cache());
         simulation.measure_caches(caches.flat_map(|service| simulation.replicas(&service.name)).collect());
+
+        let planned_load = PlannedLoad::of(scenario);
+        plan_periods(scenario, &starts_of_stretches(scenario, &planned_load), &mut simulation);
+
         let stage = if scenario.tour.is_some() {
             load.stop_at(Time::MAX);
             (0..scenario.clients.len() as u32).for_each(|client| load.send_on_demand(client));
-            plan_periods(scenario, &[], &mut simulation);
             RunStage::Tour { next_look: Time::ZERO }
         } else if has_schedule {
             plan_end_of_warm_up(scenario, &mut simulation);
@@ -221,6 +228,8 @@ impl<'a> ActiveRun<'a> {
             injector,
             draws,
             load,
+            load_samples: LoadSamples::new(scenario, &planned_load),
+            planned_load,
             reach,
             stage,
             drain_deadline: scenario.drain_deadline(),
@@ -332,6 +341,9 @@ impl<'a> ActiveRun<'a> {
                 }
 
                 let now = self.simulation.now();
+                if self.may_start(now) {
+                    self.load_samples.follow(self.scenario, &self.planned_load, &self.load, &mut self.simulation);
+                }
                 match &mut self.stage {
                     RunStage::Recovery(probing) if !self.load.is_due(now) => probing.wake(&mut self.simulation),
                     stage => stage.load(&mut self.load, |load| load.is_due(now)).wake(&mut self.simulation),
@@ -343,6 +355,7 @@ impl<'a> ActiveRun<'a> {
                     // The token of a muted fault must not even end the load earlier within an instant.
                     return None;
                 }
+                self.load_samples.restart(self.simulation.now());
                 self.life_cycles.notice_starts(&mut self.simulation);
                 self.reach.look(&self.simulation);
                 self.load.follow_surges(&mut self.simulation);
@@ -575,14 +588,18 @@ fn plan_periods(scenario: &Scenario, starts: &[Time], simulation: &mut Simulatio
     simulation.plan_periods(starts, [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
 }
 
+/// Returns the instants at which the host has to start periods, so that checks can measure each stretch of the load.
+pub(crate) fn starts_of_stretches(scenario: &Scenario, planned_load: &PlannedLoad) -> Vec<Time> {
+    if scenario.hypothesis.measures_stretches() { planned_load.boundaries() } else { Vec::new() }
+}
+
 fn plan_end_of_warm_up(scenario: &Scenario, simulation: &mut Simulation) {
     plan_periods(scenario, &[Time::ZERO + scenario.warm_up], simulation);
 }
 
 fn plan_end_of_load(scenario: &Scenario, simulation: &mut Simulation) {
     let end = Time::ZERO + scenario.duration;
-    let ends = scenario.early_ends().map(|(_, at)| at).chain([end, end + Span::from_nanos(1)]);
-    plan_periods(scenario, &Vec::from_iter(ends), simulation);
+    plan_periods(scenario, &[end, end + Span::from_nanos(1)], simulation);
     simulation.note_last_work_from(end);
     simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
 }

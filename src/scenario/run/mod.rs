@@ -14,6 +14,7 @@ pub(crate) mod health_log;
 pub(crate) mod life_cycles;
 mod listings;
 pub(crate) mod load_ends;
+pub(crate) mod load_samples;
 pub(crate) mod open_work;
 pub(crate) mod overtime;
 pub(crate) mod probe_queue;

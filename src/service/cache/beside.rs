@@ -173,7 +173,9 @@ impl CacheBesideNode {
             cx.cancel_timer(CacheBesideTimer::Late(key.0));
             waiting.into_iter().for_each(|(reader, _)| reply(reader, Reply::Ok(value.clone()), seen.clone(), cx));
         }
-        self.memory.put(key, Remembered { value, seen, asked, sooner, took: Span::ZERO });
+        if self.memory.put(key, Remembered { value, seen, asked, sooner, took: Span::ZERO }) {
+            cx.internals().note_growth_of_cache(ttl);
+        }
         cx.reply(id, Reply::Ok(Value::Nil));
     }
 }

@@ -28,11 +28,13 @@ pub(super) struct Lru {
     /// The uses in their order. Only the last use of each object counts, and the others are removed from time to time.
     by_use: VecDeque<(u64, Key)>,
     uses: u64,
+    /// The largest number of objects so far.
+    most_objects: usize,
 }
 
 impl Lru {
     pub(super) const fn new(capacity: usize) -> Self {
-        Self { capacity, objects: Table::new(), by_use: VecDeque::new(), uses: 0 }
+        Self { capacity, objects: Table::new(), by_use: VecDeque::new(), uses: 0, most_objects: 0 }
     }
 
     /// Returns the value of an object, and marks it as recently used.
@@ -43,7 +45,8 @@ impl Lru {
         Some(remembered)
     }
 
-    pub(super) fn put(&mut self, key: Key, remembered: Remembered) {
+    /// Stores an object, and returns whether the cache now has more objects than ever.
+    pub(super) fn put(&mut self, key: Key, remembered: Remembered) -> bool {
         self.forget(key);
         while self.objects.len() >= self.capacity
             && let Some(oldest) = self.by_use.pop_front()
@@ -55,6 +58,10 @@ impl Lru {
 
         let this_use = self.note_use(key);
         self.objects.insert(key.0, (this_use, remembered));
+
+        let has_grown = self.objects.len() > self.most_objects;
+        self.most_objects += usize::from(has_grown);
+        has_grown
     }
 
     pub(super) fn forget(&mut self, key: Key) {

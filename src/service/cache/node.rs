@@ -307,7 +307,9 @@ impl CacheNode {
         cx: &mut Context<'_, Self>,
     ) {
         let sooner = sooner((self.settings.ttl, self.settings.ttl_jitter), terms.idempotency, cx);
-        self.memory.put(key, Remembered { value: value.clone(), seen: seen.cloned(), asked, sooner, took });
+        if self.memory.put(key, Remembered { value: value.clone(), seen: seen.cloned(), asked, sooner, took }) {
+            cx.internals().note_growth_of_cache(self.settings.ttl);
+        }
     }
 
     /// The old value of an object, if it may stand in for an error.

@@ -122,6 +122,11 @@ impl Consumer {
         self.partitions.iter().filter_map(offset).collect()
     }
 
+    fn show_uncommitted(&self, cx: &mut Cx<'_>) {
+        let ahead = self.partitions.values().map(|it| it.position.cast_signed() - it.committed.cast_signed());
+        cx.internals().show_uncommitted(ahead.sum());
+    }
+
     /// Returns the next message to work on, with its partition and its source.
     fn next_message(&mut self, at_once: u32, is_draining: bool) -> Option<(u32, QueuedRequest, Headers, NodeId)> {
         let source =
@@ -320,8 +325,13 @@ impl HandlerNode {
         let (at_once, is_draining) = (self.work.as_ref().map_or(1, |work| work.at_once), cx.is_draining(cx.me()));
         while let Some(consumer) = &mut self.consumer {
             let Some((partition, mut message, headers, source)) = consumer.next_message(at_once, is_draining) else {
+                consumer.show_uncommitted(cx);
                 return consumer.poll(cx);
             };
+
+            // A consumer that is behind fetches whole batches, which takes no time to speak of.
+            cx.internals().count_job(Span::ZERO);
+
             let (span, offset) = (cx.begin_delivery(source, &message), message.receipt);
             // Each group makes calls of its own, even to one store.
             let group = stable_hash_str(&consumer.settings.group);

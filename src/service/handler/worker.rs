@@ -115,7 +115,11 @@ impl HandlerNode {
             (Ok(Reply::Ok(_) | Reply::No(_)), Some(_)) => {}
             // If an acknowledgement fails, the message comes back.
             (_, Some(receipt)) => cx.internals().abandon_message(replica, receipt),
-            (Ok(Reply::Message(delivery)), None) => self.work_on(replica, (delivery, headers), cx),
+            (Ok(Reply::Message(delivery)), None) => {
+                let poll = Time::from_nanos(cx.monotonic_now()).since(sent);
+                cx.internals().count_job(poll);
+                self.work_on(replica, (delivery, headers), cx);
+            }
             (Ok(Reply::No(_)) | Err(CallError::Timeout), None) => self.take(cx),
             (_, None) => {
                 queue.forget_leader(replica);

@@ -3,7 +3,7 @@
 //! A cache counts only the reads that reach it, and does not know whether its answers arrive. The host sees both ends of each call.
 //! All attempts of one call are one read here, so a read that fails over to another replica is no miss.
 
-use partita_kernel::{Table, stable_hash};
+use partita_kernel::{Span, Table, stable_hash};
 
 use super::TimeWindow;
 use crate::core::Core;
@@ -28,6 +28,8 @@ pub struct CacheCorrections {
     pub unserved: i64,
     /// The reads that were never sent because of a limit of their caller.
     pub held_back: i64,
+    /// The objects that a cache which started empty has stored for the first time. A warm one would have had them.
+    pub first_fills: i64,
 }
 
 impl std::iter::Sum for CacheCorrections {
@@ -37,6 +39,7 @@ impl std::iter::Sum for CacheCorrections {
             void_misses: one.void_misses + other.void_misses,
             unserved: one.unserved + other.unserved,
             held_back: one.held_back + other.held_back,
+            first_fills: one.first_fills + other.first_fills,
         })
     }
 }
@@ -200,6 +203,16 @@ impl Internals<'_> {
         let Some(&attempt) = self.core.measures.cache_reads.attempts.get(id) else { return };
         let read = call.map(|call| self.core.read_of_site(attempt.caller, call));
         self.core.measures.cache_reads.attempts.insert(id, ReadAttempt { read, ..attempt });
+    }
+
+    /// Notes that this cache has more objects than ever. That counts only for one `ttl`, and not after a restart, which is a fault's work.
+    pub fn note_growth_of_cache(&mut self, ttl: Span) {
+        let now = self.core.now();
+        let first = *self.core.measures.node_mut(self.me).0.first_fill.get_or_insert(now);
+        if now.since(first) < ttl && self.incarnation() == 0 {
+            let period = self.core.period();
+            self.core.corrections(self.me, period).first_fills += 1;
+        }
     }
 
     /// Counts an attempt of a [read](Self::name_read) that guards kept from its callee, if that is a cache.

@@ -91,13 +91,20 @@ impl Simulation {
         Some((at, Span::from_nanos(u64::try_from(integral.saturating_sub(earlier)).unwrap_or(u64::MAX))))
     }
 
+    /// Returns the `busy` and the `core_time` of the [load](Self::load_in) of a replica.
+    pub fn use_of_cores(&self, node: NodeId, window: TimeWindow<'_>) -> (Span, Span) {
+        let measures = &self.core.measures;
+        let core_time = window.iter().fold(Span::ZERO, |sum, part| sum + self.core_time(node, part.start, part.end));
+
+        // Events and computations have cores of their own, so that together they can do more work than there is time.
+        let busy = measures.node(node).map_or(0, |node| node.busy.integral_in(window, self.now(), &measures.periods));
+        (Span::from_nanos(u64::try_from(busy).unwrap_or(u64::MAX)).min(core_time), core_time)
+    }
+
     /// The load of a replica in a window.
     pub fn load_in(&self, node: NodeId, window: TimeWindow<'_>) -> ReplicaLoad {
         let (now, periods, accumulators) = (self.now(), &self.core.measures.periods, self.core.measures.node(node));
-        let core_time = window.iter().fold(Span::ZERO, |sum, part| sum + self.core_time(node, part.start, part.end));
-        // Events and computations have cores of their own, so that together they can do more work than there is time.
-        let busy = accumulators.map_or(0, |node| node.busy.integral_in(window, now, periods));
-        let busy = Span::from_nanos(u64::try_from(busy).unwrap_or(u64::MAX)).min(core_time);
+        let (busy, core_time) = self.use_of_cores(node, window);
         let own_peak = accumulators.and_then(|node| node.line.highest_in(window, now, periods));
         let with_places = accumulators.and_then(|node| node.line_with_places.as_ref());
         let peak = with_places.map_or(own_peak, |line| line.highest_in(window, now, periods));

@@ -2,7 +2,7 @@
 //!
 //! Triggers and the autoscaler read them live. Figures and expectations read them through a window. For that, the driver divides
 //! the run into periods wherever a window can start or end, and each accumulator keeps one value for each period. So their memory
-//! grows with the number of faults, and not with the number of requests.
+//! grows with the number of faults and of changes of the load, and not with the number of requests.
 
 mod abandoned;
 mod cache_reads;
@@ -11,6 +11,7 @@ mod deliveries;
 mod gauges;
 mod level;
 mod load;
+mod occupancy;
 mod periods;
 mod places;
 mod waits;
@@ -23,6 +24,7 @@ use partita_kernel::{Span, Table, Time};
 pub use self::cache_reads::{CACHE_HITS, CACHE_MISSES, CacheCorrections};
 pub use self::calls::CallCounts;
 pub use self::load::ReplicaLoad;
+pub use self::occupancy::Occupancy;
 pub(crate) use self::periods::{TimeWindow, WHOLE_RUN};
 pub use self::waits::MessageEvent;
 
@@ -31,6 +33,7 @@ use self::cache_reads::CacheReads;
 use self::calls::CallMeasures;
 use self::gauges::NodeGauge;
 use self::level::TimeWeighted;
+use self::occupancy::Jobs;
 use self::periods::{ByPeriod, Periods};
 use self::waits::TrackedMessages;
 use crate::core::Core;
@@ -85,6 +88,9 @@ struct NodeAccumulators {
     sent: ByPeriod<CallCounts>,
     received: ByPeriod<CallCounts>,
     cache_corrections: ByPeriod<CacheCorrections>,
+    /// When the cache first stored an object.
+    first_fill: Option<Time>,
+    jobs: Jobs,
 }
 
 /// The place of a name among the few accumulators of a node. A name nearly always has the same address, which is quicker to compare.
@@ -210,6 +216,11 @@ impl Simulation {
     pub fn plan_periods(&mut self, starts: &[Time], graces: [Span; 2]) {
         self.core.measures.graces = graces;
         starts.iter().for_each(|&at| self.core.measures.periods.split(at));
+    }
+
+    /// Starts a period now.
+    pub fn start_period(&mut self) {
+        self.core.measures.periods.split(self.core.agenda.now());
     }
 
     /// Starts a period now, because a fault starts or ends, and another one after each grace time.

@@ -126,9 +126,9 @@ impl<T: Default> ByPeriod<T> {
         periods: &'w Periods,
         window: TimeWindow<'w>,
     ) -> impl Iterator<Item = &'a T> {
-        self.0
-            .iter()
-            .filter(move |(period, _)| contains(window, periods.starts[*period as usize]))
-            .map(|(_, value)| value)
+        // A long log has thousands of periods, and each of its stretches is a window.
+        let first_from = move |at: Time| self.0.partition_point(|(period, _)| periods.starts[*period as usize] < at);
+        let parts = window.iter().filter(|part| !part.is_empty());
+        parts.flat_map(move |part| &self.0[first_from(part.start)..first_from(part.end)]).map(|(_, value)| value)
     }
 }

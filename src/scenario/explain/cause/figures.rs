@@ -54,7 +54,7 @@ impl Diagnosis<'_, '_> {
             FigureSymptom::Attempts => self.of_strain(&Expectation::Attempts { at_most: 0 }, subject),
             FigureSymptom::Wasted => self.of_strain(&Expectation::Wasted { at_most: 0 }, subject),
             FigureSymptom::Notices => self.of_strain(&Expectation::Notified { within: None, at_least: 0 }, subject),
-            FigureSymptom::Busy => self.busiest_service(&nodes),
+            FigureSymptom::Busy => self.busiest_service(&nodes, None),
             FigureSymptom::Misses => self.of_misses(nodes),
             FigureSymptom::Waits => self.of_longest_wait(subject),
             FigureSymptom::Lag => self.of_group_lag(self.explainer.service(*nodes.first()?)?),

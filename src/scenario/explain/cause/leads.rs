@@ -43,8 +43,10 @@ pub(crate) fn follow_lead(
     let diagnosis = Diagnosis::new(explainer, finding.phase);
 
     // Data has to survive a failed call, so the reason for that failure is no weakness behind wrong data.
-    let is_of_requests =
-        matches!(lead, Lead::Requests(..) | Lead::Wait(..) | Lead::Strain(..) | Lead::Assessment(..));
+    let is_of_requests = matches!(
+        lead,
+        Lead::Requests(..) | Lead::Wait(..) | Lead::Busy(..) | Lead::Strain(..) | Lead::Assessment(..)
+    );
     let log = &diagnosis.weaknesses;
     let mut account = log.noting_if(is_of_requests, || of_lead(run, services, Some(&diagnosis), finding, lead))?;
 
@@ -70,7 +72,7 @@ fn of_lead(
             let owner = |service| Owner(run.scenario.service(service).name.clone());
             Cause::StuckCalls(Hop { caller: owner(calls.caller), callee: owner(calls.callee) }).into()
         }
-        Lead::BusyReplica(node) => diagnosis?.busiest_service(&[node])?,
+        Lead::Busy(nodes, stretch) => diagnosis?.busiest_service(&nodes, stretch)?,
         Lead::Strain(expectation, subject) => diagnosis?.of_strain(&expectation, subject)?,
         Lead::Service { service, expectation, trail } => {
             of_service(services, service, diagnosis, (&expectation, finding), &trail)?

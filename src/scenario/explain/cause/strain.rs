@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::Expectation;
+use partita_check::{Expectation, Interval};
 use partita_host::{Key, NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Gather, Time};
 
@@ -38,7 +38,7 @@ impl Diagnosis<'_, '_> {
         };
 
         match (expectation, subject) {
-            (Expectation::Busy { .. }, _) => self.busiest_service(&nodes),
+            (Expectation::Busy { .. }, _) => self.busiest_service(&nodes, None),
             (Expectation::Attempts { .. }, _) => self.repeated_calls(self.repetitions_among(&self.calls(is_judged))),
             (Expectation::Wasted { .. }, _) => self.wasted_calls(self.calls(is_judged)),
             (Expectation::Hits { .. }, _) => self.of_misses(nodes),
@@ -117,8 +117,8 @@ impl Diagnosis<'_, '_> {
         self.of_failed_spans(&refusals, Failed::CountedCalls)
     }
 
-    /// Describes the load on the service whose replicas among these nodes were busiest.
-    pub(crate) fn busiest_service(&self, nodes: &[NodeId]) -> Option<Chain> {
+    /// Describes the load on the service whose replicas among these nodes were busiest, in a stretch or else in the phase.
+    pub(crate) fn busiest_service(&self, nodes: &[NodeId], stretch: Option<Interval>) -> Option<Chain> {
         let explainer = self.explainer;
         let services = nodes.chunk_by(|&one, &other| explainer.service(one) == explainer.service(other));
         let replicas = services.max_by_key(|replicas| {
@@ -128,7 +128,7 @@ impl Diagnosis<'_, '_> {
         let busiest = (replicas.len() < nodes.len()).then(|| LoadCause::BusiestService(explainer.owner(replicas[0])));
 
         let longest = self.load.time_of_cores(replicas).into_iter().max_by_key(|part| part.end.since(part.start))?;
-        let interval = (longest.start, longest.end);
+        let interval = stretch.map_or((longest.start, longest.end), |it| (it.start, it.end));
         let slowing = active_at_any(&explainer.suspects, replicas, &[interval], |fault, harm| {
             prolongs(TimeUse::Within(SpanKind::Work), fault, harm)
         });

@@ -7,7 +7,7 @@ use partita_check::finding::{CheckTraits, Finding, Limit, Measure, Number, Text,
 use partita_check::{BILLION, Class, FigureSpec, FigureUnit, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
-use crate::model::descriptor::{Descriptor, PerEndpoint, WorkEffect};
+use crate::model::descriptor::{Descriptor, LoadEffect, PerEndpoint, WorkEffect};
 use crate::model::observations::{Assessment, Judge, Observations, Suspect};
 use crate::reader::input::{self, Amount, Fields, Kind, amount, object};
 use crate::reader::problem::closest;
@@ -24,6 +24,7 @@ pub(super) fn kind() -> Kind<Descriptor> {
             per_endpoint: PerEndpoint::OfClient,
             traits: CheckTraits { is_measured_in_words: true, ..CheckTraits::default() },
             work_effect: WorkEffect::on_figure(&bounds.name),
+            load_effect: LoadEffect::on_figure(&bounds.name, bounds.at_least.is_some(), bounds.at_most.is_some()),
             ..Descriptor::new(NAME, bounds)
         }),
     )

@@ -4,7 +4,7 @@ use partita_check::finding::{Finding, Limit, Measure, Omission, Reason, Text, te
 use partita_check::{Class, Quantity, Subject, Verdict, counted};
 use partita_host::GROUP_LAG;
 
-use crate::model::descriptor::{Descriptor, PerEndpoint, Scope, WorkEffect};
+use crate::model::descriptor::{Descriptor, LoadEffect, PerEndpoint, Scope, WorkEffect};
 use crate::model::observations::{Assessment, EXPIRED_MESSAGES, Judge, Observations, Suspect};
 use crate::reader::input::{self, Kind, count, object};
 
@@ -19,6 +19,7 @@ pub(super) fn kind() -> Kind<Descriptor> {
             scope: Scope::Service,
             per_endpoint: PerEndpoint::Never,
             work_effect: WorkEffect::OnePerItem,
+            load_effect: LoadEffect::Extreme,
             ..Descriptor::new(GROUP_LAG, LagLimit(limit))
         }),
     )

@@ -2,7 +2,9 @@
 
 use partita_check::finding::Finality;
 
-use crate::model::descriptor::{Descriptor, JudgedBy, NeededEvidence, PerEndpoint, RestsOn, Scope, WorkEffect};
+use crate::model::descriptor::{
+    Descriptor, JudgedBy, LoadEffect, NeededEvidence, PerEndpoint, RestsOn, Scope, WorkEffect,
+};
 use crate::model::registry::Registry;
 use crate::reader::input::{self, count, object, text};
 
@@ -21,6 +23,7 @@ fn of_processes(name: &str, judged_by: JudgedBy) -> Descriptor {
         depends_on_load: false,
         rests_on: RestsOn::State,
         work_effect: WorkEffect::None,
+        load_effect: LoadEffect::None,
         traits: Default::default(),
         needs: NeededEvidence::default(),
         judged_by,

@@ -42,15 +42,17 @@ pub(crate) fn in_role() -> Kind<(Expectation, Spanned<String>)> {
 pub(crate) fn busy() -> Kind<(Expectation, bool)> {
     kind(
         "busy",
-        "The share of the time in which the cores of a service are busy with `work` steps, `host.work` or events (`host.cpu`).",
+        "The share of the time in which the cores of a replica are busy with `work` steps, `host.work` or events (`host.cpu`), in the \
+         busiest stretch of its load.",
         object(|fields| {
             let at_most = fields.required("at_most", "The largest share.", ratio());
-            let each = fields.maybe(
+            let each = fields.optional(
                 "each",
-                "Whether the limit applies to each replica; by default it applies to their mean.",
+                "Whether the limit applies to each replica, and not to their mean.",
                 boolean(),
+                true,
             );
-            Some((Expectation::Busy { at_most: at_most? }, each? == Some(true)))
+            Some((Expectation::Busy { at_most: at_most? }, each?))
         }),
     )
 }

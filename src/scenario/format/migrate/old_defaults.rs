@@ -1,4 +1,4 @@
-//! The defaults of the revisions up to 11, as the fields that mean the same today.
+//! The defaults of earlier revisions, as the fields that mean the same today.
 //!
 //! The file has not been validated yet, so anything of an unexpected shape is left to the reader. Each change may be made twice,
 //! because several places may refer to one parameter.
@@ -15,7 +15,7 @@ const CALL_LIMIT: &str = "60s";
 /// The time after which a cache ended a refresh or a delayed write without a timeout.
 const BACKGROUND_LIMIT: &str = "10s";
 
-/// Writes the old value of each changed default that a scenario leaves out.
+/// Writes the value that each default had up to revision 11, if a scenario leaves it out.
 pub(super) fn write_into(file: &mut Value) {
     let Value::Object(file) = file else { return };
     let mut walk = Walk::taking_parameters_of(file);
@@ -34,6 +34,14 @@ pub(super) fn write_into(file: &mut Value) {
             }
         });
     }
+    walk.return_parameters_to(file);
+}
+
+/// Lets each limit on `busy` apply to the mean of the replicas, as it did by default up to revision 22.
+pub(super) fn judge_means_of_replicas(file: &mut Value) {
+    let Value::Object(file) = file else { return };
+    let mut walk = Walk::taking_parameters_of(file);
+    walk.means_of_replicas(file.get_mut("hypothesis"));
     walk.return_parameters_to(file);
 }
 
@@ -99,6 +107,14 @@ impl Walk {
     fn each(&mut self, collection: Option<&mut Value>, change: &dyn Fn(&mut Self, &mut Object)) {
         self.value(collection, &|walk, collection| {
             children(collection).into_iter().for_each(|child| walk.object(Some(child), change));
+        });
+    }
+
+    /// Changes each `busy` in a part of a hypothesis, however deeply it is nested.
+    fn means_of_replicas(&mut self, part: Option<&mut Value>) {
+        self.value(part, &|walk, part| match part.get_mut("busy") {
+            Some(busy) => walk.object(Some(busy), &|_, busy| set_default(busy, "each", json!(false))),
+            None => children(part).into_iter().for_each(|child| walk.means_of_replicas(Some(child))),
         });
     }
 

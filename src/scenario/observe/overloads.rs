@@ -1,0 +1,276 @@
+//! The resources that cannot keep up with the last rate of the load, whether or not any request has suffered yet.
+
+mod estimate;
+
+use std::collections::BTreeMap;
+
+use partita_check::{FigureExtent, FigureSpec, Interval};
+use partita_host::{NodeId, Occupancy, REQUESTS};
+use partita_kernel::Time;
+
+use self::estimate::{Batch, Demand, Utilisation, clear_growth};
+use crate::model::stretches::seconds;
+use crate::observe::finished::{FinishedRun, start_of_recovery};
+use crate::run::load_samples::{Resource, Sample, Series};
+
+/// A system sheds its excess if it refuses or drops at least this share of its requests.
+const LEAST_SHED: f64 = 0.002;
+
+/// The work of a job is cut off by the ends of a window that is shorter than this many jobs.
+const JOBS_PER_WINDOW: f64 = 20.0;
+
+/// A resource whose backlog would grow for as long as the load lasts.
+#[derive(Clone, Debug)]
+pub(crate) struct Overload {
+    /// One resource, or the same one at all replicas of a service.
+    pub(crate) resources: Vec<Resource>,
+    /// The services that have it, with the source of consumers; none for a resource of a client.
+    pub(crate) services: Vec<usize>,
+    pub(crate) clients: Vec<usize>,
+    /// The last rate of those clients and the share of the capacity that it needs; `None` if only the backlog shows the overload.
+    pub(crate) demand: Option<(f64, f64)>,
+    /// The requests that the backlog has gained, and the time of that.
+    pub(crate) growth: (u64, Interval),
+    /// Whether the backlog has reached a bound, and the excess is refused or dropped.
+    pub(crate) is_shed: bool,
+}
+
+/// The load of the clients that reach a resource, as it is at the end of the run.
+struct LastLoad {
+    planned_rate: f64,
+    /// The clients whose log or script goes on at the rate of the series.
+    listed: Vec<usize>,
+    /// Whether the rates of the series are still on.
+    is_unchanged: bool,
+    /// A closed loop slows down when a resource is full, so that is no overload.
+    has_closed_loop: bool,
+}
+
+struct Candidate {
+    overload: Overload,
+    load: LastLoad,
+    batches: Vec<Batch>,
+    demand: Demand,
+    utilisation: Option<Utilisation>,
+}
+
+impl FinishedRun<'_> {
+    /// Returns the overloads that the last time without a fault before an instant shows. Those with a known capacity come first.
+    pub(crate) fn overloads_before(&self, end: Time) -> Vec<Overload> {
+        let mut all = self.load_samples.latest_first();
+        let Some(series) = all.find(|series| series.since < end && self.is_without_faults(series)) else {
+            return Vec::new();
+        };
+
+        let groups = self.groups_of_resources(&series.samples[series.samples.len() - 1]);
+        let of_replicas = groups.iter().filter(|group| group.len() > 1).flatten().map(|&resource| vec![resource]);
+        let mut overloads = self.overloads_among(series, groups.iter().cloned(), 1);
+
+        // One replica may be overloaded beside idle ones, such as a primary or a hot shard.
+        let of_replicas = self.overloads_among(series, of_replicas, 4);
+        overloads.extend(of_replicas);
+        overloads.sort_by_key(|it| (it.demand.is_none(), it.services.is_empty()));
+        overloads
+    }
+
+    fn is_without_faults(&self, series: &Series) -> bool {
+        let end = series.samples[series.samples.len() - 1].at;
+        self.unmuted_faults().all(|fault| {
+            let recovery = start_of_recovery(fault);
+            fault.start.is_none_or(|start| start >= end || recovery <= series.since.max(start))
+        })
+    }
+
+    /// Groups the resources that are the same at the replicas of one service.
+    fn groups_of_resources(&self, sample: &Sample) -> Vec<Vec<Resource>> {
+        let first_replica = |node: NodeId| {
+            let service = self.homes[node.0 as usize].service.as_deref();
+            service.and_then(|name| self.simulation.replicas(name).next()).unwrap_or(node)
+        };
+
+        let mut groups = BTreeMap::<Resource, Vec<Resource>>::new();
+        for &resource in sample.readings.keys() {
+            let group = match resource {
+                Resource::Cores(node) => Resource::Cores(first_replica(node)),
+                Resource::Guard { node, to, call, place, name } => {
+                    Resource::Guard { node: first_replica(node), to: to.map(first_replica), call, place, name }
+                }
+                Resource::Consumers(_) | Resource::Sessions(_) => resource,
+            };
+            groups.entry(group).or_default().push(resource);
+        }
+        groups.into_values().collect()
+    }
+
+    /// Tests some groups of resources. Each counts as `weight` tests, which makes a chance finding that much rarer.
+    fn overloads_among(
+        &self,
+        series: &Series,
+        groups: impl Iterator<Item = Vec<Resource>>,
+        weight: usize,
+    ) -> Vec<Overload> {
+        let candidates: Vec<_> = groups.filter_map(|group| self.candidate(series, group)).collect();
+        let tests = weight * candidates.iter().filter(|it| it.utilisation.is_some_and(|it| it.is_high())).count();
+
+        let mut overloads = Vec::new();
+        for Candidate { mut overload, load, batches, demand, utilisation } in candidates {
+            let full = utilisation.and_then(|it| it.overload(&batches, demand, tests));
+            let is_growing = load.is_unchanged && clear_growth(&batches, tests).is_some();
+            if full.is_some() || is_growing {
+                overload.demand = full.map(|it| (it.rate, it.share));
+                overload.is_shed = !is_growing && self.sheds(series, &overload.clients);
+                overloads.push(overload);
+            }
+        }
+        overloads
+    }
+
+    fn candidate(&self, series: &Series, resources: Vec<Resource>) -> Option<Candidate> {
+        let reading = |sample: &Sample| {
+            resources.iter().filter_map(|it| sample.readings.get(it)).fold(Occupancy::default(), |sum, &it| sum + it)
+        };
+        let readings: Vec<_> = series.samples.iter().map(reading).collect();
+        let (first, last) = (&series.samples[0], &series.samples[readings.len() - 1]);
+        let places = readings[readings.len() - 1].places;
+
+        let (services, clients) = self.owners_and_clients(resources[0]);
+        let load = self.last_load(series, &clients)?;
+        let arrivals = |[earlier, later]: &[Sample; 2], clients: &[usize]| {
+            clients.iter().map(|&client| later.arrivals[client] - earlier.arrivals[client]).sum::<u64>() as f64
+        };
+        let batch = |(samples, [earlier, later]): (&[Sample; 2], &[Occupancy; 2])| Batch {
+            seconds: seconds(samples[1].at.since(samples[0].at)),
+            requests: arrivals(samples, &clients),
+            listed: arrivals(samples, &load.listed),
+            work: later.work.saturating_sub(earlier.work) as f64 / 1e9,
+            served: (later.served - earlier.served) as f64,
+            growth: (later.backlog - earlier.backlog) as f64,
+        };
+        let batches: Vec<_> = series.samples.array_windows().zip(readings.array_windows()).map(batch).collect();
+
+        let window = Interval { start: first.at, end: last.at };
+        if window.is_empty() {
+            return None;
+        }
+        let has_capacity = !load.has_closed_loop && !self.serves_other_work(resources[0]);
+        let demand = Demand {
+            planned_rate: load.planned_rate,
+            places: if has_capacity { places as f64 } else { 0.0 },
+            least_work: self.time_of_long_jobs(resources[0], window),
+        };
+
+        let gained = (readings[readings.len() - 1].backlog - readings[0].backlog).max(0).cast_unsigned();
+        let overload =
+            Overload { resources, services, clients, demand: None, growth: (gained, window), is_shed: false };
+        Some(Candidate { overload, load, utilisation: Utilisation::of(&batches, demand), batches, demand })
+    }
+
+    /// Returns the services that a resource belongs to, and the clients whose requests can reach it.
+    fn owners_and_clients(&self, resource: Resource) -> (Vec<usize>, Vec<usize>) {
+        let scenario = self.scenario;
+        let services = match resource {
+            Resource::Sessions(client) => return (Vec::new(), vec![client]),
+            Resource::Cores(node) | Resource::Guard { node, .. } => match &self.homes[node.0 as usize].service {
+                Some(name) => Vec::from_iter(scenario.routes.place(name)),
+                None => return (Vec::new(), Vec::from_iter(scenario.clients.iter().position(|it| it.node == node))),
+            },
+            Resource::Consumers(first) => {
+                let consumers = scenario.consumers_with(first.0).expect("only consumers have such a resource");
+                [consumers.members, vec![consumers.source]].concat()
+            }
+        };
+        let clients = scenario.clients_reaching(&services);
+        (services, clients)
+    }
+
+    /// Returns `None` if the load has ended, or if the series says nothing about it.
+    fn last_load(&self, series: &Series, clients: &[usize]) -> Option<LastLoad> {
+        let scenario = self.scenario;
+        let last_instant = Time::from_nanos(scenario.duration.as_nanos().saturating_sub(1));
+        let later_half = &series.samples[series.samples.len() / 2..];
+        let mut load = LastLoad { planned_rate: 0.0, listed: Vec::new(), is_unchanged: true, has_closed_loop: false };
+
+        for &client in clients {
+            let spec = &scenario.clients[client];
+            let is_sending = later_half[0].arrivals[client] < later_half[later_half.len() - 1].arrivals[client];
+            let has_changed =
+                self.rate_changes[client].iter().any(|&at| series.samples[0].at < at && at <= last_instant);
+            load.is_unchanged &= !has_changed;
+
+            if spec.written.batch.is_some() {
+                // A job is finite, however large a backlog it leaves.
+                if is_sending {
+                    return None;
+                }
+            } else if spec.is_closed_loop() {
+                load.has_closed_loop = true;
+            } else if let Some(log) = spec.written.log().filter(|log| log.repeats) {
+                load.planned_rate += log.mean_rate();
+            } else if spec.lists_its_requests() && !has_changed {
+                load.listed.push(client);
+            } else {
+                load.planned_rate += self.planned_load.at(client, last_instant).map_or(0.0, |it| it.rate);
+            }
+        }
+
+        // The work of a request depends on the mix of the clients.
+        let is_on = load.planned_rate > 0.0 || !load.listed.is_empty() || load.has_closed_loop;
+        (is_on && (load.is_unchanged || clients.len() == 1)).then_some(load)
+    }
+
+    /// Whether the requests of some workers include calls, which take none of their places.
+    fn serves_other_work(&self, resource: Resource) -> bool {
+        let Resource::Consumers(first) = resource else { return false };
+        let members = self.scenario.consumers_with(first.0).into_iter().flat_map(|consumers| consumers.members);
+        let mut nodes = members.flat_map(|member| self.simulation.replicas(&self.scenario.services[member].name));
+        nodes.any(|node| self.simulation.calls_received(node, &[Time::ZERO..Time::MAX]).calls > 0)
+    }
+
+    /// Returns the mean seconds of the jobs of some workers, if the jobs are so long that only the epilogue shows it, and otherwise zero.
+    fn time_of_long_jobs(&self, resource: Resource, window: Interval) -> f64 {
+        let Resource::Consumers(first) = resource else { return 0.0 };
+        if self.unmuted_faults().any(|fault| fault.started) {
+            return 0.0;
+        }
+
+        let simulation = self.worked_simulation();
+        let members = self.scenario.consumers_with(first.0).into_iter().flat_map(|consumers| consumers.members);
+        let nodes = members.flat_map(|member| simulation.replicas(&self.scenario.services[member].name));
+        let (work, jobs) = nodes.fold((0, 0), |(work, jobs), node| {
+            (work + simulation.gauge_integral(node, REQUESTS), jobs + simulation.occupancy_of_worker(node, 0).served)
+        });
+
+        let each = work as f64 / 1e9 / jobs.max(1) as f64;
+        if JOBS_PER_WINDOW * each > seconds(window.length()) { each } else { 0.0 }
+    }
+
+    /// Whether requests of some clients are refused or dropped by the end of a series. An answer that is only late has cost its work.
+    fn sheds(&self, series: &Series, clients: &[usize]) -> bool {
+        let Self { scenario, recording, .. } = self;
+        let simulation = self.worked_simulation();
+        let [first, last] = [0, series.samples.len() - 1].map(|place| &series.samples[place]);
+        let since = [series.since..Time::MAX];
+
+        let is_unserved = |it: &&partita_load::Operation| !it.outcome.is_answered() || it.is_degraded();
+        let operations = clients.iter().flat_map(|&client| recording.operations_of(client as u32)).map(|(_, it)| it);
+        let unserved = operations.filter(is_unserved).filter(|it| it.intended >= first.at);
+        let is_recent = unserved.clone().any(|it| it.intended >= series.samples[series.samples.len() / 2].at);
+        let mut shed = if is_recent { unserved.count() as f64 } else { 0.0 };
+
+        let mut dropped = 0.0;
+        let services = scenario.routes.reached_from(clients.iter().map(|&client| scenario.clients[client].service));
+        for node in services.into_iter().flat_map(|service| simulation.replicas(&scenario.services[service].name)) {
+            shed -= simulation.calls_received(node, &since).too_late as f64;
+            for (name, count) in simulation.counts_in(node, &since) {
+                if name == "failed_by_step" {
+                    shed -= count as f64;
+                } else if name == "optional_calls_failed" || FigureSpec::extent_of(name) == FigureExtent::GivenUp {
+                    dropped += count as f64;
+                }
+            }
+        }
+
+        let requests: u64 = clients.iter().map(|&client| last.arrivals[client] - first.arrivals[client]).sum();
+        shed.max(dropped) > LEAST_SHED * requests as f64
+    }
+}
