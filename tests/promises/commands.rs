@@ -5,7 +5,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use super::{ADDITIONS, RELEASES, copy, files, keep_old_defaults, promises};
+use super::{ADDITIONS, RELEASES, copy, files, keep_assumptions, keep_old_defaults, promises};
 use crate::support::{by_tier, in_parallel};
 
 #[test]
@@ -34,6 +34,10 @@ fn check(stored: &str, lists: &[&str]) -> usize {
     // These files fail only under the old defaults, so they take the upgrade step of 0.7.0.
     for name in folder.files("").iter().filter(|name| name.starts_with("old-")) {
         keep_old_defaults(&folder, &[name]);
+    }
+    // The verdicts of these files depend on the defaults of 0.7.0.
+    for name in folder.files("").iter().filter(|name| name.starts_with("assumed-")) {
+        keep_assumptions(&folder, name);
     }
     folder.write("scratch/empty", "");
     let commands = lists.iter().map(|list| fs::read_to_string(promises(list)).expect("the commands"));

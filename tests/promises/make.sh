@@ -9,6 +9,7 @@
 #   make.sh partita-2f9b3a3a stored-2f9b3a3a commands-2f9b3a3a.txt
 #   make.sh partita-375d3784 stored-375d3784 commands-375d3784.txt
 #   make.sh partita-2135aeab stored-2135aeab commands-2135aeab.txt
+#   make.sh partita-a1b3284a stored-a1b3284a commands-a1b3284a.txt
 #
 # FOLDER/regressions is not made here: the property tests of the release wrote it.
 set -euo pipefail

@@ -1,5 +1,6 @@
 //! What users have stored, typed and written since the first release works with this one. `promises/make.sh` made what is stored.
 
+mod assumptions;
 mod commands;
 mod corrected;
 mod facade;
@@ -13,6 +14,8 @@ mod stored;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use serde_json::Value;
+
 use crate::support::{self, Folder, files_below, relative_name};
 
 /// The folder of the files that each release stored, and the lists of the commands that wrote them.
@@ -24,11 +27,12 @@ const RELEASES: [(&str, &[&str]); 4] = [
 ];
 
 /// The same for later releases, which stored only their new kinds of file.
-const ADDITIONS: [(&str, &[&str]); 4] = [
+const ADDITIONS: [(&str, &[&str]); 5] = [
     ("stored-9940b998", &["commands-9940b998.txt"]),
     ("stored-2f9b3a3a", &["commands-2f9b3a3a.txt"]),
     ("stored-375d3784", &["commands-375d3784.txt"]),
     ("stored-2135aeab", &["commands-2135aeab.txt"]),
+    ("stored-a1b3284a", &["commands-a1b3284a.txt"]),
 ];
 
 /// Where the promises are.
@@ -40,6 +44,25 @@ fn promises(name: &str) -> PathBuf {
 fn stored_digest(folder: &Folder, results: &str) -> String {
     let manifest = folder.json(&format!("{results}/manifest.json"));
     manifest["result"]["digest"].as_str().expect("a digest").to_owned()
+}
+
+/// Returns the verdict and the class of a result, as `holds` or `refuted/safety`.
+fn outcome_of(result: &Value) -> String {
+    let verdict = result["verdict"].as_str().expect("a verdict");
+    result["class"].as_str().map_or_else(|| verdict.to_owned(), |class| format!("{verdict}/{class}"))
+}
+
+/// Runs a scenario, whatever its verdict, and returns its outcome.
+fn outcome(folder: &Folder, scenario: &str) -> String {
+    let output = folder.command(&format!("run {scenario} --no-why --format json")).output().expect("the binary runs");
+    let document = serde_json::from_slice(&output.stdout)
+        .unwrap_or_else(|error| panic!("{scenario}: {error}\n{}", String::from_utf8_lossy(&output.stderr)));
+    outcome_of(&document)
+}
+
+/// The outcome that a folder of results says its run had.
+fn stored_outcome(folder: &Folder, results: &str) -> String {
+    outcome_of(&folder.json(&format!("{results}/manifest.json"))["result"])
 }
 
 /// Returns the names of the files below a folder, relative to it.
@@ -66,6 +89,11 @@ fn keep_old_defaults(folder: &Folder, names: &[&str]) {
     for name in names {
         folder.write(name, with_old_defaults(&folder.read(name)));
     }
+}
+
+/// Gives a hand-written scenario of a folder the defaults of 0.7.0.
+fn keep_assumptions(folder: &Folder, name: &str) {
+    folder.write(name, folder.read(name).replacen('{', r#"{ "revision": 22,"#, 1));
 }
 
 /// For each release, a folder with a copy of the files that it stored.
