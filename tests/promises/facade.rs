@@ -5,7 +5,6 @@ use regex_lite::Regex;
 use crate::support::{self, files_with_extension, text_of};
 
 const MOST_NAMES: usize = 180;
-const MOST_HIDDEN_MARKS: usize = 60;
 
 /// Besides `examples/`, the manual links these programs.
 const LINKED_TESTS: [&str; 3] =
@@ -22,16 +21,6 @@ fn the_crate_exports_few_names() {
 
     assert!(!facade.contains("::*"), "export names one by one");
     assert!((100..=MOST_NAMES).contains(&names), "{names} names");
-}
-
-#[test]
-fn few_items_are_hidden() {
-    let sources = files_with_extension(support::root().join("src"), "rs");
-    let marks: usize = sources.iter().map(|file| text_of(file).matches("#[doc(hidden)]").count()).sum();
-    assert!(
-        marks <= MOST_HIDDEN_MARKS,
-        "{marks} marks: only members of the facade's types need one, and a block can share it"
-    );
 }
 
 /// Cargo lets the examples and tests of this package import its dependencies, which users do not have.

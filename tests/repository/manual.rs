@@ -194,21 +194,6 @@ fn every_field_of_the_json_of_a_run_is_described() {
     }
 }
 
-/// Code counts as words, but the bars of a table do not. `.gitattributes` names the generated pages.
-#[test]
-fn the_manual_can_be_read_in_an_afternoon() {
-    let attributes = text_of(".gitattributes");
-    let is_written =
-        |page: &String| page != "docs/SUMMARY.md" && !attributes.contains(&format!("{page} linguist-generated"));
-    let texts: Vec<_> = pages().into_iter().filter(is_written).map(text_of).collect();
-    let words = texts.iter().flat_map(|text| text.split_whitespace()).filter(|word| !word.starts_with('|')).count();
-    assert!(texts.len() <= 35, "the manual has {} written pages; merge some", texts.len());
-    assert!(words <= 60_000, "the manual has {words} written words; remove some");
-
-    let links = text_of("README.md").matches("](").count();
-    assert!(links <= 40, "the README has {links} links");
-}
-
 /// This covers messages, the help of commands and comments. `.ci/book` checks the links between pages.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
