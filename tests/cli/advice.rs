@@ -36,7 +36,7 @@ pub(super) fn cost(row: &Json, name: &str) -> [u64; 2] {
 }
 
 #[test]
-#[ignore = "long searches: use .ci/run full"]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_cause_is_named_and_no_wrong_one() {
     let cases = [
         ("no-failover", "Without `failover`, no replica takes its place", "majority"),
@@ -72,7 +72,7 @@ fn each_cause_is_named_and_no_wrong_one() {
 }
 
 #[test]
-#[ignore = "long searches: use .ci/run full"]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
     let cases = [
         ("breaker-long", json!({ "figure": { "name": "recovered_after", "at_most": "5s" } }), "`open_for`"),
@@ -198,7 +198,7 @@ fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
 }
 
 #[test]
-#[ignore = "long searches: use .ci/run full"]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_change_that_postpones_a_rollout_is_no_remedy() {
     // With a delay of 2s, the third replica would restart at about 21.6s.
     let report = output("why", "resend-doubles", &["--set", r#"/duration="20s""#, "--runs", "60"]);
@@ -318,7 +318,7 @@ fn the_load_up_to_the_peak_of_a_backlog_explains_that_backlog() {
 }
 
 #[test]
-#[ignore = "long searches: use .ci/run full"]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn added_load_is_a_price() {
     row(&rows("gray-node", 60)[..1], "least_request");
 

@@ -1,6 +1,6 @@
 //! Laws of the deep search. Its resolved scenarios are ordinary files, so the other laws carry over to its runs.
 
-use partita::check::{Class, Verdict};
+use partita::check::{Check, Class, Verdict};
 use serde_json::{Value as Json, json};
 
 use super::fates::sound_system;
@@ -11,6 +11,16 @@ use crate::support::{self, by_tier};
 fn seeds(file: &Json, count: u64) -> std::ops::Range<u64> {
     let first = file["seed"].as_u64().expect("a seed") * count;
     first..first + count
+}
+
+fn blames_stuck_call(check: &Check) -> bool {
+    check.verdict.class() == Some(Class::Liveness) && check.explanation.contains("has no timeout")
+}
+
+/// Whether a check has missed its deadline because writes were still queued, or because a replica was still working them off.
+fn blames_backlog(check: &Check) -> bool {
+    let has_caught_up = check.explanation.contains("They agreed after the run");
+    check.verdict.class() == Some(Class::Liveness) && (check.finding.witness.late_writes > 0 || has_caught_up)
 }
 
 #[test]
@@ -28,13 +38,16 @@ fn a_hunt_does_not_refute_a_sound_system() {
         for seed in seeds(&file, by_tier(1, 2, 8)) {
             let mut run = support::run(&scenario, seed);
 
-            // A replica or a worker can need longer than 5s to work off a burst, and a call without a timeout can be stuck for ever.
-            if run.verdict.class() == Some(Class::Liveness) {
-                run.resolved["settle"] = json!("60s");
+            // A call without a timeout can be stuck for ever, and a replica or a worker can need longer than 5s to work off a burst.
+            let is_stuck = run.checks.iter().any(blames_stuck_call);
+            if is_stuck {
                 each_with(&mut run.resolved["services"], "call", &mut |call| {
                     let guards = call["guards"].as_array().into_iter().flatten().cloned();
                     call["guards"] = [json!({ "timeout": "20s" })].into_iter().chain(guards).collect();
                 });
+            }
+            if run.verdict.class() == Some(Class::Liveness) && (is_stuck || run.checks.iter().any(blames_backlog)) {
+                run.resolved["settle"] = json!("60s");
                 run = support::run_file(&run.resolved, seed);
             }
 

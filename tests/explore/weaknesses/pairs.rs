@@ -39,9 +39,10 @@ fn miss(&(weak, repaired, id): &(&str, &str, &str)) -> Option<String> {
 }
 
 #[test]
-#[ignore = "long searches: use .ci/run full"]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_twin_does_better_under_the_finding() {
-    let pairs = Vec::from_iter(PAIRS.into_iter().step_by(by_tier(29, 3, 1)));
+    // Each pair takes a whole review, so CI has only the first.
+    let pairs = Vec::from_iter(PAIRS.into_iter().step_by(by_tier(PAIRS.len(), PAIRS.len(), 1)));
     assert_eq!(in_parallel(&pairs, miss).into_iter().flatten().collect::<Vec<_>>(), [""; 0]);
 }
 
