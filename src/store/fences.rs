@@ -57,8 +57,8 @@ impl Fences {
         in_brief(self.0.iter().map(|(key, token)| format!("{key} at token {token}")))
     }
 
-    /// Writes the fences at the end of a record, after a pair of zeros. Without any it writes nothing, because those bytes are part of
-    /// promised digests.
+    /// Writes the fences at the end of a record, after a pair of zeros. Without any it writes nothing, because the length of a
+    /// record can change a run.
     pub(crate) fn encode(&self, bytes: &mut Vec<u8>) {
         let start = (!self.0.is_empty()).then_some([0, 0]);
         let pairs = start.into_iter().chain(self.0.iter().map(|(key, token)| [key.0, *token]));

@@ -5,7 +5,6 @@
 
 mod declaration;
 mod destroyed;
-mod detailed;
 #[cfg(test)]
 mod disk_trials;
 mod external;

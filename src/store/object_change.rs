@@ -142,8 +142,8 @@ const ADD: u64 = 3;
 const REMOVE: u64 = 4;
 const SUBTRACT: u64 = 5;
 
-/// A record is a key, a value, the tag of the action, and perhaps an idempotency key. [`ObjectAction::Set`] has no tag, because the bytes of its records are part
-/// of promised digests.
+/// A record is a key, a value, the tag of the action, and perhaps an idempotency key. [`ObjectAction::Set`] has no tag, because the
+/// length of a record can change a run.
 impl LogRecord for ObjectChange {
     fn encode(&self, bytes: &mut Vec<u8>) {
         put_number(self.key.0, bytes);

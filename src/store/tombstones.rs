@@ -31,7 +31,7 @@ impl Tombstones {
         self.keys.contains(&key)
     }
 
-    /// Writes the keys at the end of a record. Without any it writes nothing, because those bytes are part of promised digests.
+    /// Writes the keys at the end of a record. Without any it writes nothing, because the length of a record can change a run.
     pub(crate) fn encode(&self, bytes: &mut Vec<u8>) {
         self.keys.iter().for_each(|key| put_key(*key, bytes));
     }

@@ -1,8 +1,9 @@
 //! What users have stored, typed and written since the first release works with this one. `promises/make.sh` made what is stored.
+//!
+//! A stored run keeps its *outcome*: its verdict and its class. Its digest holds only within its own revision of the simulation.
 
 mod assumptions;
 mod commands;
-mod corrected;
 mod facade;
 mod hunts_and_courses;
 mod lost_failures;
@@ -38,12 +39,6 @@ const ADDITIONS: [(&str, &[&str]); 5] = [
 /// Where the promises are.
 fn promises(name: &str) -> PathBuf {
     support::root().join("tests/promises").join(name)
-}
-
-/// The digest that a folder of results says its run had.
-fn stored_digest(folder: &Folder, results: &str) -> String {
-    let manifest = folder.json(&format!("{results}/manifest.json"));
-    manifest["result"]["digest"].as_str().expect("a digest").to_owned()
 }
 
 /// Returns the verdict and the class of a result, as `holds` or `refuted/safety`.

@@ -7,46 +7,42 @@ use partita::property::Property;
 use partita::scenario::Registry;
 use serde_json::Value;
 
-use super::{copy, keep_old_defaults, stored_digest};
+use super::stored::assert_not_continued;
+use super::{copy, keep_old_defaults, outcome, stored_outcome};
 use crate::support::{Folder, assert_says};
 
 pub(super) const STORED: &str = "stored-2135aeab";
 
-/// Each default, and the digest that 2135aeab printed for its shrunk failure.
-const DEFAULTS: [(&str, &str); 8] = [
-    ("driver", "e9e2b614a553740a"),
-    ("datagrams", "ce597c8b7ae3eb5a"),
-    ("limit", "ad5705a00a1f850f"),
-    ("timeout", "878a344cd7f9107b"),
-    ("deadlines", "25f865f37e53d279"),
-    ("coalesce", "8c6d5bc1b5f933a8"),
-    ("leases", "74475b60916c8098"),
-    ("phase", "7471ad798988bb4c"),
-];
-
-/// The pause of this shrunk failure outlasts its load, and now keeps its length while requests wait for it. The file still fails.
-const CORRECTED: &str = "phase";
+const DEFAULTS: [&str; 8] = ["driver", "datagrams", "limit", "timeout", "deadlines", "coalesce", "leases", "phase"];
 
 const NOTE: &str = "keeps the defaults of that release";
 
+/// Returns the digest that the resolved scenario in a folder of results has today.
+fn digest_of_resolved(folder: &Folder, results: &str) -> String {
+    folder.digest(&format!("run {results}/scenario.json --no-why"))
+}
+
 #[test]
-fn a_resolved_scenario_repeats_its_trace_and_says_which_defaults_it_has() {
+fn a_resolved_scenario_keeps_its_outcome_and_says_which_defaults_it_has() {
     let folder = copy("old-results", STORED);
 
-    for (name, _) in DEFAULTS {
-        folder.check(&format!("run {name}/scenario.json --no-why --trace binary=now.trace"), 1, NOTE, "");
-        folder.check(&format!("diff {name}/trace.bin now.trace"), 0, "The traces agree in all ", "");
+    for name in DEFAULTS {
+        folder.check(&format!("run {name}/scenario.json --no-why"), 1, NOTE, "");
+        assert_eq!(outcome(&folder, &format!("{name}/scenario.json")), stored_outcome(&folder, name), "{name}");
     }
 }
 
 #[test]
-fn a_shrunk_failure_keeps_its_run_and_its_design() {
+fn a_shrunk_failure_keeps_its_outcome_and_its_design() {
     let folder = copy("old-shrunk", STORED);
 
-    for (name, digest) in DEFAULTS {
-        let report = folder.document(&format!("run {name}-shrunk.json --no-why"), 1);
-        assert_eq!(report["digest"] == digest, name != CORRECTED, "{name}");
-        assert_eq!(folder.digest(&format!("run {name}-shrunk.json#design")), stored_digest(&folder, name), "{name}");
+    for name in DEFAULTS {
+        assert_eq!(outcome(&folder, &format!("{name}-shrunk.json")), stored_outcome(&folder, name), "{name}");
+        assert_eq!(
+            folder.digest(&format!("run {name}-shrunk.json#design")),
+            digest_of_resolved(&folder, name),
+            "{name}"
+        );
     }
 }
 
@@ -54,18 +50,18 @@ fn a_shrunk_failure_keeps_its_run_and_its_design() {
 fn a_hand_written_file_gets_the_new_defaults_unless_it_names_an_old_revision() {
     let folder = copy("old-inputs", STORED);
 
-    for (name, _) in DEFAULTS {
+    for name in DEFAULTS {
         let file = format!("old-{name}.json");
-        let outcome = |printed: &Value| [printed["digest"].clone(), printed["verdict"].clone()];
+        let result = |printed: &Value| [printed["digest"].clone(), printed["verdict"].clone()];
         let output = folder.command(&format!("run {file} --no-why --format json")).output().unwrap();
         // The file about leases is refused, because it judges hits without stating its keys.
         assert_eq!(output.status.code() == Some(2), name == "leases", "{name}");
-        let with_new_defaults = outcome(&serde_json::from_slice(&output.stdout).unwrap_or_default());
+        let with_new_defaults = result(&serde_json::from_slice(&output.stdout).unwrap_or_default());
 
         keep_old_defaults(&folder, &[&file]);
-        let with_old_defaults = outcome(&folder.document(&format!("run {file} --no-why"), 1));
+        let with_old_defaults = result(&folder.document(&format!("run {file} --no-why"), 1));
 
-        assert_eq!(with_old_defaults[0], stored_digest(&folder, name), "{name}");
+        assert_eq!(with_old_defaults[0], digest_of_resolved(&folder, name), "{name}");
         assert_ne!(with_new_defaults, with_old_defaults, "{name}");
     }
 }
@@ -74,7 +70,7 @@ fn a_hand_written_file_gets_the_new_defaults_unless_it_names_an_old_revision() {
 fn a_migrated_file_is_written_back_with_the_old_values_and_needs_no_second_migration() {
     let folder = copy("old-rewritten", STORED);
 
-    for (name, _) in DEFAULTS {
+    for name in DEFAULTS {
         let digest =
             folder.document(&format!("run {name}-shrunk.json --no-why --out again-{name}"), 1)["digest"].take();
 
@@ -85,7 +81,7 @@ fn a_migrated_file_is_written_back_with_the_old_values_and_needs_no_second_migra
 }
 
 #[test]
-fn each_entry_of_a_corpus_keeps_its_run() {
+fn each_entry_of_a_corpus_keeps_its_failure() {
     let folder = copy("old-corpus", STORED);
 
     for (file, entries) in [("kept.jsonl", DEFAULTS.len()), ("hunted.jsonl", 2)] {
@@ -93,39 +89,34 @@ fn each_entry_of_a_corpus_keeps_its_run() {
         let runs = replayed["runs"].as_array().unwrap();
 
         assert_eq!(runs.len(), entries);
-        runs.iter().for_each(|run| assert_eq!(run["found"], run["kept"], "{}", run["place"]));
+        runs.iter().for_each(|run| assert_eq!(run["found"]["failure"], run["kept"]["failure"], "{}", run["place"]));
     }
 }
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn the_failures_of_hunts_reviews_and_sweeps_keep_their_runs() {
+fn the_failures_of_hunts_reviews_and_sweeps_keep_their_outcomes() {
     let folder = copy("old-searches", STORED);
 
-    // 2135aeab printed these digests.
-    for (file, digest) in [
-        ("hunted.json", "3247d0b4eaf238fd"),
-        ("unshrunk.json", "7313cd919cbfabd6"),
-        ("review/data-ledger-lost.json", "77ecce5bb91daab0"),
-        ("review/isolation-ledger-hang.json", "066b3566fbc6df0d"),
-        ("review/isolation-ledger-slow.json", "d8d5712f63a53a6e"),
-        ("review/redundancy-ledger-transition.json", "ad019973ccf0836a"),
-        ("review/redundancy-shop-bad_replica.json", "fd6f06de9093e87a"),
-        ("swept/shrunk/point-0-availability-availability-seed-0.json", "ce597c8b7ae3eb5a"),
+    for (file, expected) in [
+        ("hunted.json", "refuted/safety"),
+        ("unshrunk.json", "refuted/safety"),
+        ("review/data-ledger-lost.json", "refuted/safety"),
+        ("review/isolation-ledger-hang.json", "refuted/availability"),
+        ("review/isolation-ledger-slow.json", "refuted/availability"),
+        ("review/redundancy-ledger-transition.json", "refuted/availability"),
+        ("review/redundancy-shop-bad_replica.json", "refuted/availability"),
+        ("swept/shrunk/point-0-availability-availability-seed-0.json", "refuted/availability"),
     ] {
-        assert_eq!(folder.document(&format!("run {file} --no-why"), 1)["digest"], digest, "{file}");
+        assert_eq!(outcome(&folder, file), expected, "{file}");
     }
 }
 
 #[test]
-fn a_sweep_replays_from_its_own_scenario_except_for_a_corrected_figure() {
+fn a_sweep_opens_but_is_not_extended() {
     let folder = copy("old-sweep", STORED);
-    let stored = folder.read("swept/results.csv");
 
-    // Figures are compared last, so the verdict and the digest are the stored ones.
-    let extend = "sweep swept/scenario.json --seeds 0..3 --out swept --resume";
-    folder.check(extend, 2, "", "differs in its figure `recovered_after_ns`");
-    assert_eq!(folder.read("swept/results.csv"), stored);
+    assert_not_continued(&folder, "sweep swept/scenario.json --seeds 0..3 --out swept --resume", "swept/rows.jsonl");
     folder.run("plot swept", 0);
 }
 

@@ -2,47 +2,40 @@
 
 use serde_json::Value;
 
-use super::corrected::expected_digest;
-use super::{copy, keep_old_defaults};
+use super::{copy, keep_old_defaults, outcome};
 
 const STORED: &str = "stored-375d3784";
 
 #[test]
-fn the_failure_of_a_walk_keeps_its_run_and_its_design() {
+fn the_failure_of_a_walk_keeps_its_outcome_and_its_design() {
     let folder = copy("walk", STORED);
     keep_old_defaults(&folder, &["walked.json"]);
 
-    let run = folder.document("run hunted.json --no-why", 1);
-    assert_eq!(run["digest"], expected_digest("3247d0b4eaf238fd"));
-    assert_eq!(run["class"], "safety");
+    assert_eq!(outcome(&folder, "hunted.json"), "refuted/safety");
     assert_eq!(folder.digest("run hunted.json#design"), folder.digest("run walked.json"));
 
     let replayed = folder.document("corpus run hunted.jsonl", 0);
     for (index, line) in folder.read("hunted.jsonl").lines().enumerate() {
         let entry: Value = serde_json::from_str(line).expect("JSON");
-        let found = &replayed["runs"][index]["found"];
-        assert_eq!(found["digest"], expected_digest(entry["digest"].as_str().expect("a digest")));
-        assert_eq!(found["failure"], entry["failure"]);
+        assert_eq!(replayed["runs"][index]["found"]["failure"], entry["failure"]);
     }
 }
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn strict_findings_keep_their_runs_and_their_ids() {
+fn strict_findings_keep_their_outcomes_and_their_ids() {
     let folder = copy("strict", STORED);
 
-    // 375d3784 printed these digests.
-    for (name, digest) in [
-        ("health-design-own_faults", "fbf7489cc2bdd8d6"),
-        ("isolation-mail-hang", "64d2f39cb8dc7196"),
-        ("isolation-mail-replica", "9614c65a87672cab"),
-        ("isolation-mail-slow", "6985f1b139d2d5fc"),
-        ("recovery-mail-outage", "51a9887976d425a8"),
-        ("redundancy-api-bad_replica", "b0f8d9c27c7d3139"),
-        ("redundancy-mail-bad_replica", "9614c65a87672cab"),
+    for name in [
+        "health-design-own_faults",
+        "isolation-mail-hang",
+        "isolation-mail-replica",
+        "isolation-mail-slow",
+        "recovery-mail-outage",
+        "redundancy-api-bad_replica",
+        "redundancy-mail-bad_replica",
     ] {
-        let run = folder.document(&format!("run strict/{name}.json --no-why"), 1);
-        assert_eq!(run["digest"], expected_digest(digest), "{name}");
+        assert_eq!(outcome(&folder, &format!("strict/{name}.json")), "refuted/availability", "{name}");
     }
 
     // A pipeline that accepts the stored findings stays green, without a warning about an unknown id.
@@ -54,9 +47,8 @@ fn strict_findings_keep_their_runs_and_their_ids() {
 
 /// `commands.rs` compares the fields of `repair.json`.
 #[test]
-fn a_repaired_design_keeps_its_run() {
-    let run = copy("repaired", STORED).document("run repaired.json", 0);
-    assert_eq!(run["digest"], expected_digest("6cc5b8a982c6d91a"));
+fn a_repaired_design_still_holds() {
+    assert_eq!(outcome(&copy("repaired", STORED), "repaired.json"), "holds");
 }
 
 #[test]
@@ -64,9 +56,7 @@ fn generated_files_keep_their_deadline() {
     let folder = copy("deadline", STORED);
 
     // Their jobs take five seconds. The shrunk file has no `settle`, because shrinking removes defaults.
-    for (file, digest) in [("late", "dd857ca151611525"), ("smaller.json", "26fad37ab909f549")] {
-        let run = folder.document(&format!("run {file}"), 1);
-        assert_eq!(run["digest"], expected_digest(digest), "{file}");
-        assert_eq!(run["class"], "liveness", "{file}");
+    for file in ["late", "smaller.json"] {
+        assert_eq!(outcome(&folder, file), "refuted/liveness", "{file}");
     }
 }

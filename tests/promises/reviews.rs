@@ -2,8 +2,7 @@
 
 use serde_json::Value;
 
-use super::corrected::expected_digest;
-use super::{copy, keep_old_defaults};
+use super::{copy, keep_old_defaults, outcome};
 
 const STORED: &str = "stored-2f9b3a3a";
 
@@ -13,22 +12,21 @@ const ACCEPTED: [&str; 4] =
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn findings_and_extending_files_keep_their_runs() {
+fn findings_and_extending_files_keep_their_outcomes() {
     let folder = copy("findings", STORED);
     keep_old_defaults(&folder, &["shop.json", "failover.json", "extending.json"]);
 
-    // 2f9b3a3a printed these digests.
-    for (file, digest) in [
-        ("review/data-ledger-lost.json", "77ecce5bb91daab0"),
-        ("review/isolation-ledger-hang.json", "066b3566fbc6df0d"),
-        ("review/isolation-ledger-slow.json", "d8d5712f63a53a6e"),
-        ("review/redundancy-ledger-transition.json", "ad019973ccf0836a"),
-        ("review/redundancy-shop-bad_replica.json", "fd6f06de9093e87a"),
-        ("hunted.json", "5419d7442643c120"),
-        ("smaller.json", "fa910ed1b844a649"),
-        ("extending.json", "62a973fa69e7b07b"),
+    for (file, expected) in [
+        ("review/data-ledger-lost.json", "refuted/safety"),
+        ("review/isolation-ledger-hang.json", "refuted/availability"),
+        ("review/isolation-ledger-slow.json", "refuted/availability"),
+        ("review/redundancy-ledger-transition.json", "refuted/availability"),
+        ("review/redundancy-shop-bad_replica.json", "refuted/availability"),
+        ("hunted.json", "refuted/safety"),
+        ("smaller.json", "refuted/safety"),
+        ("extending.json", "refuted/safety"),
     ] {
-        assert_eq!(folder.document(&format!("run {file}"), 1)["digest"], expected_digest(digest), "{file}");
+        assert_eq!(outcome(&folder, file), expected, "{file}");
     }
 
     for (file, design) in [

@@ -4,47 +4,46 @@ use std::path::Path;
 
 use partita::property::Property;
 use partita::scenario::{Registry, Scenario};
+use serde_json::{Value, json};
 
-use super::corrected::expected_digest;
-use super::{copies, copy, files, keep_old_defaults, promises, stored_digest, with_old_defaults};
+use super::{
+    copies, copy, files, keep_old_defaults, outcome, outcome_of, promises, stored_outcome, with_old_defaults,
+};
 use crate::support::{Folder, by_tier, in_parallel, run};
 
-/// Scenarios that together use each field, kind and word of format 1, one a line behind the digest of its run.
-/// A digest may change where the run itself was wrong: then `corrected.rs` and the changelog list it.
+/// Scenarios that together use each field, kind and word of format 1, one a line behind the outcome of its run.
+/// An outcome may change only where it was wrong, and the changelog then lists the correction.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn scenarios_replay_to_the_same_digests() {
+fn scenarios_keep_their_outcomes() {
     let text = std::fs::read_to_string(promises("scenarios.txt")).expect("the scenarios");
     assert!(text.lines().count() > 100);
     let lines: Vec<_> = (1..).zip(text.lines()).step_by(by_tier(7, 1, 1)).collect();
 
     let differences = in_parallel(&lines, |(number, line)| {
         let name = format!("scenarios.txt:{number}");
-        let (digest, scenario) = line.split_once(' ').expect("a digest and a scenario");
+        let (stored, scenario) = line.split_once(' ').expect("an outcome and a scenario");
         let scenario = Scenario::parse(&name, with_old_defaults(scenario).as_bytes(), &Registry::standard());
         let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
-        let found = format!("{:016x}", run(&scenario, scenario.seed).digest().value());
-        let digest = expected_digest(digest);
-        (found != digest).then(|| format!("{name}: {found}, not {digest}"))
+        let verdict = run(&scenario, scenario.seed).verdict;
+        let found = outcome_of(&json!({ "verdict": verdict.name(), "class": verdict.class().map(|it| it.name()) }));
+        (found != stored).then(|| format!("{name}: {found}, not {stored}"))
     });
 
     let others: Vec<_> = differences.into_iter().flatten().collect();
     assert!(others.is_empty(), "{} of {} runs are others:\n{}", others.len(), lines.len(), others.join("\n"));
 }
 
-/// The digest that the run of a folder of results has to have today.
-fn kept(folder: &Folder, results: &str) -> String {
-    expected_digest(&stored_digest(folder, results)).to_owned()
+fn assert_replays(folder: &Folder, results: &str) {
+    assert_eq!(outcome(folder, &format!("{results}/scenario.json")), stored_outcome(folder, results), "{results}");
 }
 
-/// Compares the trace in a folder of results with `now.trace`. They differ only if the run has been corrected.
-fn compare_traces(folder: &Folder, results: &str) {
-    let command = format!("diff {results}/trace.bin now.trace");
-    if kept(folder, results) == stored_digest(folder, results) {
-        folder.check(&command, 0, "The traces agree in all ", "");
-    } else {
-        folder.run(&command, 1);
-    }
+/// Asserts that `diff` reads the whole of a stored trace, and compares it with `now.trace`. The hashes of their events may differ.
+fn assert_comparable(folder: &Folder, trace: &str) {
+    folder.check(&format!("diff {trace} {trace}"), 0, "The traces agree in all ", "");
+
+    let compared = folder.command(&format!("diff {trace} now.trace")).output().expect("the binary runs");
+    assert!(matches!(compared.status.code(), Some(0 | 1)), "{trace}: {compared:?}");
 }
 
 #[test]
@@ -52,8 +51,7 @@ fn compare_traces(folder: &Folder, results: &str) {
 fn results_replay_and_their_histories_are_judged() {
     for folder in copies("results") {
         for results in ["held", "lost", "words", "lists", "log", "set"] {
-            let digest = folder.digest(&format!("run {results}/scenario.json"));
-            assert_eq!(digest, kept(&folder, results), "{results}");
+            assert_replays(&folder, results);
         }
         for (history, model, code) in [
             ("held", "register", 0),
@@ -71,69 +69,64 @@ fn results_replay_and_their_histories_are_judged() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn traces_are_read_and_are_those_of_today() {
+fn traces_are_read_and_compared() {
     for folder in copies("traces") {
         keep_old_defaults(&folder, &["tiny.json", "lost.json"]);
         folder.run("run tiny.json --trace binary=now.trace", 0);
-        folder.check("diff tiny.trace now.trace", 0, "The traces agree in all ", "");
+        assert_comparable(&folder, "tiny.trace");
         folder.run("run lost.json --seed 3 --trace binary=now.trace", 1);
-        compare_traces(&folder, "lost");
+        assert_comparable(&folder, "lost/trace.bin");
         let events = folder.read("tiny.jsonl").lines().count();
         assert_eq!(folder.run("trace tiny.trace --as jsonl", 0).stdout.lines().count(), events);
         folder.run("trace lost/trace.bin --why 50", 0);
     }
 }
 
-/// Whether a sweep has `longest_outage` as it was before revision 14. New rows must not join such rows.
-fn has_earlier_outages(folder: &Folder, sweep: &str) -> bool {
-    folder.read(&format!("{sweep}/rows.jsonl")).contains("longest_outage_ns")
+/// Returns the outcome of each run of a sweep, in the order of its rows.
+fn outcomes_of_sweep(folder: &Folder, sweep: &str) -> Vec<String> {
+    let journal = folder.read(&format!("{sweep}/rows.jsonl"));
+    let rows = journal.lines().skip(1).map(|line| serde_json::from_str::<Value>(line).expect("a row"));
+    rows.map(|row| outcome_of(&row)).collect()
+}
+
+/// Asserts that a command refuses to add today's runs to the stored ones in `journal`, whose digests are of another revision.
+pub(super) fn assert_not_continued(folder: &Folder, command: &str, journal: &str) {
+    let rows = folder.read(journal);
+    folder.check(command, 2, "", "finish the sweep with that build");
+    assert_eq!(folder.read(journal), rows);
 }
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn sweeps_are_drawn_collected_and_resumed() {
+fn sweeps_are_drawn_and_collected() {
     for folder in copies("sweeps") {
         keep_old_defaults(&folder, &["small.json"]);
         folder.run("plot sweep", 0);
         assert!(folder.files("sweep/plots").len() > 4);
-        folder.run("sweep small.json --seeds 0..3 --out now", 0);
-        folder.run("collect shard-1 shard-2 --out whole", 0);
         for place in 0..2 {
             folder.run(&format!("run sweep/scenarios/point-{place}.json"), 0);
         }
 
-        let resume = "sweep small.json --seeds 0..3 --shard 1/2 --out shard-1 --resume";
-        if has_earlier_outages(&folder, "shard-1") {
-            folder.check(resume, 2, "", "differs in its figure `longest_outage_ns`");
-            continue;
-        }
-        folder.run(resume, 0);
+        folder.run("sweep small.json --seeds 0..3 --out now", 0);
+        folder.run("collect shard-1 shard-2 --out whole", 0);
+        assert_eq!(outcomes_of_sweep(&folder, "whole"), outcomes_of_sweep(&folder, "now"));
 
-        // Stored rows lack the later figures, whose columns stand at the end.
-        let columns = folder.read("whole/results.csv").lines().next().expect("a header").split(',').count();
-        let table = |name: &str| -> Vec<Vec<String>> {
-            let cells = |line: &str| line.split(',').take(columns).map(str::to_owned).collect();
-            folder.read(&format!("{name}/results.csv")).lines().map(cells).collect()
-        };
-        assert_eq!(table("whole"), table("now"));
+        let resume = "sweep small.json --seeds 0..3 --shard 1/2 --out shard-1 --resume";
+        assert_not_continued(&folder, resume, "shard-1/rows.jsonl");
+
         // The cut one has some runs, and the first half of another.
-        let cut = folder.read("cut/rows.partial.jsonl").lines().count();
-        assert!(cut > 4);
-        folder.run("sweep small.json --seeds 0..20 --out cut --resume", 0);
-        folder.run("sweep small.json --seeds 0..20 --out uncut", 0);
-        assert_eq!(table("cut"), table("uncut"));
+        assert!(folder.read("cut/rows.partial.jsonl").lines().count() > 4);
+        assert_not_continued(&folder, "sweep small.json --seeds 0..20 --out cut --resume", "cut/rows.partial.jsonl");
     }
 }
 
 #[test]
 fn a_sweep_is_not_resumed_under_other_defaults() {
     let folder = copy("other-defaults", "stored");
-    let rows = folder.read("cut/rows.partial.jsonl");
 
     for seeds in ["0..20", "0..21"] {
         let resume = format!("sweep small.json --seeds {seeds} --out cut --resume");
-        folder.check(&resume, 2, "", "whose run of seed 0 differs in its");
-        assert_eq!(folder.read("cut/rows.partial.jsonl"), rows);
+        assert_not_continued(&folder, &resume, "cut/rows.partial.jsonl");
     }
 }
 
@@ -177,10 +170,10 @@ fn regressions_of_property_tests_are_replayed() {
 fn results_of_services_replay() {
     for stored in ["stored-2db0a8a", "stored-a3aadc6a", "stored-cc420d80"] {
         let folder = copy(&format!("services-{stored}"), stored);
-        assert_eq!(folder.digest("run services/scenario.json"), kept(&folder, "services"));
+        assert_replays(&folder, "services");
         keep_old_defaults(&folder, &["services.json"]);
         folder.run("run services.json --trace binary=now.trace", 0);
-        compare_traces(&folder, "services");
+        assert_comparable(&folder, "services/trace.bin");
         folder.run("trace services.trace --operation a-1", 0);
         folder.run("plot services-sweep", 0);
     }
@@ -192,22 +185,17 @@ fn results_of_services_replay() {
 fn results_of_a_pipeline_replay() {
     for stored in ["stored-a3aadc6a", "stored-cc420d80"] {
         let folder = copy(&format!("pipeline-{stored}"), stored);
-        assert_eq!(folder.digest("run pipeline/scenario.json"), kept(&folder, "pipeline"));
+        assert_replays(&folder, "pipeline");
         keep_old_defaults(&folder, &["pipeline.json"]);
         folder.run("run pipeline.json --set variant=far --set shards=3 --trace binary=now.trace", 0);
-        compare_traces(&folder, "pipeline");
+        assert_comparable(&folder, "pipeline/trace.bin");
         folder.check("trace pipeline.trace --as otlp", 0, "resourceSpans", "");
         for file in ["api@orders.jsonl", "api@orders.edn"] {
             folder.run(&format!("history pipeline/objects/{file} --model set"), 0);
         }
 
-        // The waits of the last messages now include the epilogue. The sweep still opens, but new rows must not join the old ones.
-        folder.check(
-            "sweep pipeline.json --seeds 0..2 --out variants --resume",
-            2,
-            "",
-            "differs in its figure `events.",
-        );
+        let resume = "sweep pipeline.json --seeds 0..2 --out variants --resume";
+        assert_not_continued(&folder, resume, "variants/rows.jsonl");
         folder.run("plot variants", 0);
     }
 }
@@ -217,35 +205,21 @@ fn results_of_a_pipeline_replay() {
 fn results_with_the_settings_of_products_replay() {
     let folder = copy("products", "stored-cc420d80");
     for results in ["products", "chaos"] {
-        assert_eq!(folder.digest(&format!("run {results}/scenario.json")), kept(&folder, results), "{results}");
+        assert_replays(&folder, results);
     }
 
     keep_old_defaults(&folder, &["products.json"]);
     folder.run("run products.json --trace binary=now.trace", 0);
-    compare_traces(&folder, "products");
+    assert_comparable(&folder, "products/trace.bin");
 }
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn a_planned_sweep_is_finished_and_collected() {
+fn a_planned_sweep_is_left_to_its_own_build() {
     for stored in ["stored-a3aadc6a", "stored-cc420d80"] {
         let folder = copy(&format!("planned-{stored}"), stored);
         folder.run("collect planned", 2);
-        if has_earlier_outages(&folder, "planned/shards/1") {
-            folder.check("shard planned 2", 2, "", "differs in its figure `longest_outage_ns`");
-            continue;
-        }
-
-        folder.run("shard planned 2", 0);
-        folder.run("collect planned", 0);
-        keep_old_defaults(&folder, &["small.json"]);
-        folder.run("sweep small.json --seeds 0..4 --out now", 0);
-        let (collected, now) = (folder.read("planned/results.csv"), folder.read("now/results.csv"));
-        assert_eq!(collected.lines().count(), 1 + 4);
-        // Stored rows lack the later figures, whose columns stand at the end.
-        for (collected, now) in collected.lines().zip(now.lines()) {
-            assert!(now.starts_with(collected.trim_end_matches(',')), "{collected}\n{now}");
-        }
+        assert_not_continued(&folder, "shard planned 2", "planned/shards/1/rows.jsonl");
     }
 }
 

@@ -1,6 +1,5 @@
 //! The headers of a request: data that travels with it from service to service, and through queues.
 
-use std::hash::{Hash, Hasher};
 use std::num::NonZeroU64;
 
 use partita_kernel::{Draw, FateKey, Purpose, stable_hash, stable_hash_str};
@@ -24,7 +23,7 @@ impl EndpointId {
 
 /// The metadata of a request besides its [`Terms`](crate::Terms), such as its endpoint. [`Context::forward`] copies the headers.
 /// A node that makes its own calls for a request passes them on with [`Context::attach_headers`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Headers {
     endpoint: Option<EndpointId>,
     /// The client's operation, in scenarios that generate requests; otherwise 0.
@@ -46,20 +45,6 @@ pub struct Headers {
 /// is 0 or odd.
 const AFTER_TOKEN: u64 = 2;
 const AFTER_SIZES: u64 = 4;
-
-impl Hash for Headers {
-    /// Empty headers are not in the digest.
-    #[inline]
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if self.is_empty() {
-            return;
-        }
-        self.to_numbers().for_each(|number| number.hash(state));
-        if self.reads != ReadPreference::Primary || self.session.is_some() {
-            (self.reads as u64, self.session().unwrap_or(0)).hash(state);
-        }
-    }
-}
 
 impl Headers {
     /// Whether nothing is set.

@@ -14,7 +14,7 @@ impl SizeKind {
 }
 
 /// Both sizes, with about seven significant digits. They are 1 by default, which is stored as zero.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct RequestSizes(pub(super) u64);
 
 const ONE: u32 = 1_f32.to_bits();

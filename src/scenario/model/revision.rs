@@ -5,7 +5,7 @@ use std::fmt;
 use serde_json::Value;
 
 /// The revision of the simulation. It rises with each change that gives some scenario and seed another digest, verdict or figure.
-pub const SIMULATION_REVISION: u32 = 22;
+pub const SIMULATION_REVISION: u32 = 23;
 
 /// The field in which a generated file names the revision that wrote it.
 pub const REVISION: &str = "revision";

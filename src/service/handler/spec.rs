@@ -163,8 +163,8 @@ impl CallStep {
         self.lock.is_some() || self.side.as_ref().is_some_and(SideCall::generates)
     }
 
-    /// Whether its idempotency key derives from the whole path. The keys of plain calls derive from their place alone, because they
-    /// are part of the digests of earlier releases.
+    /// Whether its idempotency key derives from the whole path. The keys of plain calls derive from their place alone, because other
+    /// keys could change stored runs.
     pub(super) const fn has_key_of_path(&self) -> bool {
         self.side.is_some() || self.endpoint.is_some() || self.undo.is_some()
     }

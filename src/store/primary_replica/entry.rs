@@ -1,6 +1,5 @@
 //! The entries of the replicated log, and their form on a disk.
 
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use partita_host::{Headers, IdempotencyKey, Key, Request};
@@ -46,7 +45,7 @@ pub(super) enum WalContent {
 }
 
 /// The request of a caller. Its outcome is decided when it is applied, and is the same on every replica.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct LoggedWrite {
     pub(super) change: ObjectChange,
     /// For a compensation: whether to keep the write if it was already applied.
@@ -55,14 +54,6 @@ pub(super) struct LoggedWrite {
     pub(super) token: LoggedToken,
     /// The version and the headers of the request, if the store has a change feed.
     pub(super) origin: Option<Box<(u32, Headers)>>,
-}
-
-impl Hash for LoggedWrite {
-    /// Hashes `origin` only if it is present, so that it does not affect the digests of stores without a change feed.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.change, self.unless_applied, self.idempotency, &self.token).hash(state);
-        self.origin.iter().for_each(|origin| origin.hash(state));
-    }
 }
 
 impl LoggedWrite {

@@ -1,8 +1,6 @@
 //! Requests with fencing tokens. The primary refuses an outdated token at once, and logs all others, even those of reads. So a
 //! fence is as durable as a write, and a failover that discards writes also discards their fences.
 
-use std::hash::{Hash, Hasher};
-
 use partita_host::{Key, Request};
 
 use super::entry::{WalContent, WalEntry};
@@ -11,15 +9,8 @@ use super::{Cx, PrimaryReplicaNode};
 use crate::fences::{FenceRules, REFUSED_BY_FENCE};
 
 /// The fencing token of a logged write, if it has one.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct LoggedToken(pub(super) Option<u64>);
-
-impl Hash for LoggedToken {
-    /// A missing token is not in the digest.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.iter().for_each(|token| token.hash(state));
-    }
-}
 
 impl WalEntry {
     /// Returns the key and the token of the fence that this entry raises.

@@ -5,15 +5,19 @@ use partita_host::Message;
 use super::entry::{SharedEntry, WalPosition};
 use super::settings::ReplicationStage;
 use super::wal::LogPrefix;
-use crate::detailed::Detailed;
 
-/// The send time of a shipment as a replica echoes it, and whether the shipment has reset the replica's failover timeout. Only then
-/// does the answer renew the primary's lease.
-pub(super) type Echo = Detailed<u64, bool>;
+/// A replica's receipt for a shipment.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Echo {
+    /// The send time of the shipment, on the primary's monotonic clock.
+    pub(super) sent_at: u64,
+    /// Whether the shipment has reset the replica's failover timeout. Only then does the answer renew the primary's lease.
+    pub(super) renews: bool,
+}
 
 /// The primary's connectivity, as it reports it to one voter. A primary is isolated if it may not answer requests and no majority
 /// has answered its recent shipments.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Standing {
     Connected,
     /// The primary is isolated, but gets the answers of this voter.
@@ -26,11 +30,14 @@ pub enum Standing {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Shipment {
     pub(super) epoch: u64,
-    /// The position just before the entries, and the checksum of the primary's log up to there.
-    pub(super) previous: Detailed<WalPosition, LogPrefix>,
+    /// The position just before the entries.
+    pub(super) previous: WalPosition,
+    /// The checksum of the primary's log up to `previous`.
+    pub(super) prefix: LogPrefix,
     pub(super) entries: Vec<SharedEntry>,
     /// The primary's monotonic clock. Replicas only echo it.
-    pub(super) sent_at: Detailed<u64, Standing>,
+    pub(super) sent_at: u64,
+    pub(super) standing: Standing,
     /// Whether the replica has to answer at once, even if it lacks `previous`.
     pub(super) is_probe: bool,
 }
@@ -69,17 +76,18 @@ impl ReplicaProgress {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum ReplicationMessage {
     Ship(Shipment),
-    /// A replica's report of its progress. `sent_at` is the send time of the newest shipment that it has received.
+    /// A replica's report of its progress. `echo` is of the newest shipment that it has received.
     Progress {
         epoch: u64,
-        sent_at: Echo,
-        /// The progress, with a prefix of the replica's log that the primary compares with its own.
-        progress: Detailed<ReplicaProgress, LogPrefix>,
+        echo: Echo,
+        progress: ReplicaProgress,
+        /// A prefix of the replica's log, which the primary compares with its own.
+        prefix: LogPrefix,
     },
     /// The answer to a probe whose previous entry the replica lacks. The logs agree at most up to `last`.
     Missing {
         epoch: u64,
-        sent_at: Echo,
+        echo: Echo,
         last: WalPosition,
     },
     /// The answer to a shipment of an older epoch.

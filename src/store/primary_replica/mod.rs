@@ -26,7 +26,6 @@ use partita_host::{
     View,
 };
 
-use crate::detailed::Detailed;
 use failover::Suspicion;
 use machine::Tables;
 use message::ReplicationMessage as Message;
@@ -118,8 +117,8 @@ impl Node for PrimaryReplicaNode {
             _ if matches!(self.role, NodeRole::Recovering) => {}
             _ if self.postpones_demotion(from, message, cx) => {}
             Message::Ship(ref shipment) => self.take_shipment(from, shipment, cx),
-            Message::Progress { epoch, sent_at, progress: Detailed(progress, prefix) } if epoch == own => {
-                self.note_contact(from, sent_at, cx);
+            Message::Progress { epoch, echo, progress, prefix } if epoch == own => {
+                self.note_contact(from, echo, cx);
                 if let NodeRole::Primary(primacy) = &mut self.role {
                     if self.wal.begins_with(prefix) {
                         primacy.shipper.note_progress(from, progress, &self.wal, cx);
@@ -130,10 +129,10 @@ impl Node for PrimaryReplicaNode {
                     self.advance(cx);
                 }
             }
-            Message::Missing { epoch, sent_at, last } if epoch == own => {
-                self.note_contact(from, sent_at, cx);
+            Message::Missing { epoch, echo, last } if epoch == own => {
+                self.note_contact(from, echo, cx);
                 if let NodeRole::Primary(primacy) = &mut self.role {
-                    primacy.shipper.rewind(from, (sent_at.0, last), &self.wal, cx);
+                    primacy.shipper.rewind(from, (echo.sent_at, last), &self.wal, cx);
                     self.advance(cx);
                 }
             }

@@ -20,7 +20,6 @@ use super::message::Echo;
 use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::shipping::Shipper;
 use super::{Cx, FALLBACKS, NodeRole, PrimaryReplicaNode, ReplicationTimer};
-use crate::detailed::Detailed;
 use crate::topic::coordinator::GroupCoordinator;
 
 /// The state of a node while it is the primary. All times are on its monotonic clock.
@@ -189,7 +188,7 @@ impl PrimaryReplicaNode {
     }
 
     /// Notes that a voter has answered the shipment that was sent at this time.
-    pub(super) fn note_contact(&mut self, from: NodeId, Detailed(sent_at, renews): Echo, cx: &mut Cx<'_>) {
+    pub(super) fn note_contact(&mut self, from: NodeId, Echo { sent_at, renews }: Echo, cx: &mut Cx<'_>) {
         let NodeRole::Primary(primacy) = &mut self.role else { return };
         if sent_at >= primacy.since {
             let at = if self.settings.has(Safeguard::LeaseFromSending) { sent_at } else { cx.monotonic_now() };

@@ -17,7 +17,6 @@ use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::shipping::WINDOW;
 use super::wal::LogPrefix;
 use super::{Cx, DISCARDED, NodeRole, PrimaryReplicaNode, points};
-use crate::detailed::Detailed;
 
 /// A replica's end of the stream from its primary.
 #[derive(Clone, Debug, Default)]
@@ -25,8 +24,8 @@ pub(super) struct Upstream {
     epoch: u64,
     /// The index up to which this log is known to equal the primary's.
     matched: u64,
-    /// The send time of the newest shipment.
-    sent_at: Echo,
+    /// The receipt for the newest shipment.
+    echo: Echo,
     isolation: Option<Isolation>,
     reported: ReplicaProgress,
     /// Shipments that have overtaken earlier ones, by the index before their entries.
@@ -65,12 +64,11 @@ impl PrimaryReplicaNode {
         if self.upstream.epoch != shipment.epoch {
             self.upstream = Upstream { epoch: shipment.epoch, ..Upstream::default() };
         }
-        let Detailed(sent_at, standing) = shipment.sent_at;
-        let renews = self.trusts_primary(standing, cx);
+        let renews = self.trusts_primary(shipment.standing, cx);
         if renews {
             self.hear_primary(cx);
         }
-        self.upstream.sent_at = Detailed(self.upstream.sent_at.0.max(sent_at), renews);
+        self.upstream.echo = Echo { sent_at: self.upstream.echo.sent_at.max(shipment.sent_at), renews };
         if let Some(own) = self.rival_prefix(shipment) {
             self.send_progress(from, own, cx);
         } else if self.append_shipment(shipment, cx) {
@@ -83,10 +81,11 @@ impl PrimaryReplicaNode {
             }
             self.report(shipment.is_probe, cx);
         } else if shipment.is_probe {
-            let last = self.wal.last_possible_match(shipment.previous.0);
-            cx.send(from, Message::Missing { epoch: shipment.epoch, sent_at: Detailed(sent_at, renews), last });
+            let last = self.wal.last_possible_match(shipment.previous);
+            let echo = Echo { sent_at: shipment.sent_at, renews };
+            cx.send(from, Message::Missing { epoch: shipment.epoch, echo, last });
         } else if (self.upstream.early.len() as u64) < WINDOW {
-            self.upstream.early.insert(shipment.previous.0.index, shipment.clone());
+            self.upstream.early.insert(shipment.previous.index, shipment.clone());
         }
     }
 
@@ -109,14 +108,13 @@ impl PrimaryReplicaNode {
 
     /// Detects from a shipment that this log has other entries than the primary's at the same positions, and returns the prefix
     /// that differs.
-    fn rival_prefix(&self, Shipment { previous, entries, .. }: &Shipment) -> Option<LogPrefix> {
-        let Detailed(position, prefix) = *previous;
-        if self.wal.position(position.index) != position {
+    fn rival_prefix(&self, Shipment { previous, prefix, entries, .. }: &Shipment) -> Option<LogPrefix> {
+        if self.wal.position(previous.index) != *previous {
             return None;
         }
-        let own = self.wal.between(position.index, u64::MAX);
+        let own = self.wal.between(previous.index, u64::MAX);
         let shared = entries.iter().zip(own).take_while(|(entry, own)| entry.epoch == own.epoch);
-        let theirs = shared.fold(prefix, |prefix, (entry, _)| prefix.with(entry));
+        let theirs = shared.fold(*prefix, |prefix, (entry, _)| prefix.with(entry));
         Some(self.wal.prefix(theirs.index)).filter(|&own| own != theirs)
     }
 
@@ -126,17 +124,13 @@ impl PrimaryReplicaNode {
             return;
         }
         self.discard_after(if self.wal.begins_with(kept) { kept.index } else { 0 }, cx);
-        let Upstream { epoch, sent_at, .. } = self.upstream;
-        self.upstream = Upstream { epoch, sent_at, ..Upstream::default() };
-        cx.send(primary, Message::Missing { epoch, sent_at, last: self.wal.last() });
+        let Upstream { epoch, echo, .. } = self.upstream;
+        self.upstream = Upstream { epoch, echo, ..Upstream::default() };
+        cx.send(primary, Message::Missing { epoch, echo, last: self.wal.last() });
     }
 
     /// Appends the entries of a shipment, and returns whether this log has the entry before them.
-    fn append_shipment(
-        &mut self,
-        Shipment { previous: Detailed(previous, _), entries, .. }: &Shipment,
-        cx: &mut Cx<'_>,
-    ) -> bool {
+    fn append_shipment(&mut self, Shipment { previous, entries, .. }: &Shipment, cx: &mut Cx<'_>) -> bool {
         if self.wal.position(previous.index) != *previous {
             return false;
         }
@@ -195,10 +189,10 @@ impl PrimaryReplicaNode {
 
     /// Sends the progress, capped at the end of `prefix`, which the primary compares with its own log.
     fn send_progress(&mut self, primary: NodeId, prefix: LogPrefix, cx: &mut Cx<'_>) {
-        let Upstream { epoch, sent_at, .. } = self.upstream;
+        let Upstream { epoch, echo, .. } = self.upstream;
         let progress = self.progress().combine(ReplicaProgress::all(prefix.index), u64::min);
         self.upstream.reported = progress;
-        cx.send(primary, Message::Progress { epoch, sent_at, progress: Detailed(progress, prefix) });
+        cx.send(primary, Message::Progress { epoch, echo, progress, prefix });
     }
 
     /// Returns the index up to which entries may be applied. A primary hides the writes that it has not acknowledged.

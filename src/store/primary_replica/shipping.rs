@@ -13,7 +13,6 @@ use super::message::{ReplicaProgress, ReplicationMessage, Shipment, Standing};
 use super::settings::{PrimaryReplica, ReplicationWait};
 use super::wal::Wal;
 use super::{Cx, points};
-use crate::detailed::Detailed;
 
 /// The largest number of entries in a message.
 const ENTRIES_PER_MESSAGE: u64 = 64;
@@ -198,10 +197,15 @@ impl ReplicaStream {
     }
 
     fn send(&mut self, wal: &Wal, upto: u64, is_probe: bool, cx: &mut Cx<'_>) {
-        let previous = Detailed(wal.position(self.sent), wal.prefix(self.sent));
-        let entries = wal.between(self.sent, upto).to_vec();
-        let sent_at = Detailed(cx.monotonic_now(), self.standing);
-        let shipment = Shipment { epoch: wal.epoch(), previous, entries, sent_at, is_probe };
+        let shipment = Shipment {
+            epoch: wal.epoch(),
+            previous: wal.position(self.sent),
+            prefix: wal.prefix(self.sent),
+            entries: wal.between(self.sent, upto).to_vec(),
+            sent_at: cx.monotonic_now(),
+            standing: self.standing,
+            is_probe,
+        };
         cx.send(self.node, ReplicationMessage::Ship(shipment));
         self.sent = upto;
     }

@@ -1,13 +1,12 @@
 //! Messages, and their form on a disk.
 
 use std::fmt;
-use std::hash::{Hash, Hasher};
 
 use crate::log::{LogRecord, RecordReader, put_number, put_value};
 use partita_host::{Headers, IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms};
 
 /// A request in a queue.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub struct QueueItem {
     pub(crate) request: Request,
     pub(crate) idempotency: Option<IdempotencyKey>,
@@ -19,7 +18,7 @@ pub struct QueueItem {
 }
 
 impl fmt::Debug for QueueItem {
-    /// Keeps the name `Message` and omits the headers, to match stored traces.
+    /// Traces call it a `Message`, and omit its headers, which would fill the line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { request, idempotency, version, notify, .. } = self;
         f.debug_struct("Message")
@@ -28,16 +27,6 @@ impl fmt::Debug for QueueItem {
             .field("version", version)
             .field("notify", notify)
             .finish()
-    }
-}
-
-impl Hash for QueueItem {
-    /// Absent fields are not hashed, so that the digests of earlier releases stay valid.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        let Self { request, idempotency, version, notify, headers } = self;
-        (request, idempotency, version).hash(state);
-        notify.iter().for_each(|reply_to| reply_to.hash(state));
-        headers.hash(state);
     }
 }
 

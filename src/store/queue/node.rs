@@ -1,7 +1,6 @@
 //! The node of a queue without replication.
 
 use std::collections::BTreeMap;
-use std::hash::{Hash, Hasher};
 
 use crate::log::{Acceptance, Log, LogEvent, LogFailure};
 use partita_host::{
@@ -55,22 +54,12 @@ pub struct QueueNode {
 }
 
 /// The timers of a queue.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum QueueTimer {
     /// The visibility timeout of the message with this number has expired. A dead letter is sent to its queue again.
     Back(u64),
     /// An idle poll is about to time out.
     Polls,
-}
-
-/// A timer's hash is part of a run's digest. The derived one would depend on the number of variants.
-impl Hash for QueueTimer {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        match self {
-            Self::Back(number) => number.hash(state),
-            Self::Polls => {}
-        }
-    }
 }
 
 impl QueueNode {

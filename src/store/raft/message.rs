@@ -5,7 +5,6 @@ use std::sync::Arc;
 use partita_host::Message;
 
 use super::entry::{Position, Shared};
-use crate::detailed::Detailed;
 
 /// A message of the protocol. Leaders number their rounds of heartbeats, and each answer repeats that number.
 #[derive(Clone, Hash, Debug)]
@@ -32,8 +31,10 @@ pub enum RaftMessage {
     Append {
         /// The leader's term.
         term: u64,
-        /// The position just before the entries, and the index up to which the follower has confirmed its log.
-        previous: Detailed<Position, u64>,
+        /// The position just before the entries.
+        previous: Position,
+        /// The index up to which the follower has confirmed its log.
+        confirmed: u64,
         /// The entries.
         entries: Vec<Shared>,
         /// The leader's commit index.
@@ -56,9 +57,10 @@ pub enum RaftMessage {
         term: u64,
         /// The index that preceded the rejected entries.
         previous: u64,
-        /// The follower's estimate of the first position at which the logs differ. If the follower has lost entries
-        /// that it had confirmed, it also returns the confirmed index of the append.
-        conflict: Detailed<Position, Option<u64>>,
+        /// The follower's estimate of the first position at which the logs differ.
+        conflict: Position,
+        /// The `confirmed` index of the append, if the follower has lost entries that it had confirmed.
+        lost: Option<u64>,
         /// The leader's round.
         round: u64,
     },

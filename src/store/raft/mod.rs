@@ -40,7 +40,6 @@ use super::fences::{Fences, REFUSED_BY_FENCE};
 use super::log::TORN_TAIL;
 use super::tombstones::Tombstones;
 use super::{Crashes, Declaration, Promise, Protocol, RarePoint, ServiceProperties, Tolerance};
-use crate::detailed::Detailed;
 use election::ElectionDeadline;
 use entries::Entries;
 use entry::{Position, RaftCommand, RaftOperation};
@@ -350,11 +349,13 @@ impl Node for RaftNode {
                 }
             }
             Message::Vote { .. } => {}
-            Message::Append { previous, entries, commit, round, .. } => {
-                self.take_append(from, *previous, entries, (*commit, *round), cx);
+            Message::Append { previous, confirmed, entries, commit, round, .. } => {
+                self.take_append(from, *previous, *confirmed, entries, (*commit, *round), cx);
             }
             Message::Appended { matched, .. } => self.appended(from, *matched, cx),
-            Message::Rejected { previous, conflict, .. } => self.rejected(from, *previous, *conflict, cx),
+            Message::Rejected { previous, conflict, lost, .. } => {
+                self.rejected(from, *previous, *conflict, *lost, cx)
+            }
             Message::InstallSnapshot { last, offset, data, is_end, round, .. } => {
                 self.take_piece(from, (*last, *offset, data, *is_end), *round, cx);
             }
@@ -487,8 +488,8 @@ impl RaftNode {
 
     /// Tells the leader of an old term about the current term.
     fn refuse_old_leader(&mut self, leader: NodeId, cx: &mut Cx<'_>) {
-        let conflict = Detailed(self.log.last(), None);
-        let rejected = Message::Rejected { term: self.term, previous: 0, conflict, round: 0 };
+        let conflict = self.log.last();
+        let rejected = Message::Rejected { term: self.term, previous: 0, conflict, lost: None, round: 0 };
         self.answer_leader(leader, rejected, cx);
     }
 

@@ -17,7 +17,6 @@ use super::settings::RaftSafeguard;
 use super::snapshot::Snapshot;
 use super::transfer::Transfer;
 use super::{Cx, RaftNode, RaftTimer, Role, points};
-use crate::detailed::Detailed;
 
 /// The state that only a leader has.
 #[derive(Clone, Debug, Default)]
@@ -157,8 +156,12 @@ impl RaftNode {
             PeerStage::Probing { is_asked } => *is_asked = true,
             _ => peer.next += entries.len() as u64,
         }
-        let previous = Detailed(Position { term, index }, peer.matched);
-        cx.send(peer.id, Message::Append { term: self.term, previous, entries, commit: self.commit, round });
+        let previous = Position { term, index };
+        let confirmed = peer.matched;
+        cx.send(
+            peer.id,
+            Message::Append { term: self.term, previous, confirmed, entries, commit: self.commit, round },
+        );
     }
 
     /// Begins to send a follower the snapshot, because the entries that it lacks were compacted (section 5.1).
@@ -254,7 +257,8 @@ impl RaftNode {
     pub(super) fn take_append(
         &mut self,
         leader: NodeId,
-        Detailed(previous, confirmed): Detailed<Position, u64>,
+        previous: Position,
+        confirmed: u64,
         entries: &[Shared],
         (commit, round): (u64, u64),
         cx: &mut Cx<'_>,
@@ -264,16 +268,18 @@ impl RaftNode {
         let is_covered = previous.index < self.log.before().index;
         if !is_covered && !self.log.has(previous) {
             let has_lost_entries = previous.index <= confirmed || self.log.last_index() < confirmed;
-            let conflict = Detailed(self.log.conflict_at(previous.index), has_lost_entries.then_some(confirmed));
-            let rejected = Message::Rejected { term: self.term, previous: previous.index, conflict, round };
+            let conflict = self.log.conflict_at(previous.index);
+            let lost = has_lost_entries.then_some(confirmed);
+            let rejected = Message::Rejected { term: self.term, previous: previous.index, conflict, lost, round };
             return self.answer_leader(leader, rejected, cx);
         }
         // The rare point rejects the append as if it had overtaken an earlier one. That only makes the leader probe again.
         let may_reject = !entries.is_empty() && previous.index > 0 && !self.has_rejected;
         self.has_rejected = may_reject && cx.maybe(points::REJECT_APPEND.name);
         if self.has_rejected {
-            let conflict = Detailed(Position { term: 0, index: previous.index }, None);
-            let rejected = Message::Rejected { term: self.term, previous: previous.index, conflict, round };
+            let conflict = Position { term: 0, index: previous.index };
+            let rejected =
+                Message::Rejected { term: self.term, previous: previous.index, conflict, lost: None, round };
             return self.answer_leader(leader, rejected, cx);
         }
         for (index, entry) in (previous.index + 1..).zip(entries) {
@@ -351,7 +357,8 @@ impl RaftNode {
         &mut self,
         from: NodeId,
         previous: u64,
-        Detailed(conflict, lost): Detailed<Position, Option<u64>>,
+        conflict: Position,
+        lost: Option<u64>,
         cx: &mut Cx<'_>,
     ) {
         let Role::Leader(leadership) = &mut self.role else { return };
