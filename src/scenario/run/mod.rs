@@ -17,6 +17,7 @@ pub(crate) mod load_ends;
 pub(crate) mod load_samples;
 pub(crate) mod open_work;
 pub(crate) mod overtime;
+pub(crate) mod patience;
 pub(crate) mod probe_queue;
 pub(crate) mod prober;
 pub(crate) mod processes;
