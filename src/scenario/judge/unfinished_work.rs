@@ -181,7 +181,7 @@ fn spared_work(run: &FinishedRun<'_>, subjects: &[usize]) -> Option<MissingWork>
         Text::fault(&work.fault.id, work.fault.kind),
         work.end_of_fault
     );
-    Some(MissingWork { count: work.count as u64, blocks_others: true, could_go_on: false, words })
+    Some(MissingWork { count: work.open.count as u64, blocks_others: true, could_go_on: false, words })
 }
 
 /// Returns the poison messages that reached the judged services only because the end of the load healed them.
@@ -240,5 +240,6 @@ fn item_in_words(scenario: &Scenario, work: &OpenWork) -> Text {
         (WorkKind::Leases, _) => text!("{} of {}", count("lease"), service),
         (WorkKind::Memberships, _) => text!("the rebalance of a group of {}", service),
         (WorkKind::Divergence, _) => text!("{} on which the replicas of {} differed", count("object"), service),
+        (WorkKind::Awaited, _) => text!("the wait of a check for {}", service),
     }
 }

@@ -131,7 +131,7 @@ impl<'a> FinishedRun<'a> {
         let sealed = SystemState::of(scenario, &simulation, &lost_machines);
         let open_work =
             if ended_early.is_none() { OpenWork::all(scenario, &simulation, &sealed) } else { Vec::new() };
-        let has_deadline = scenario.settle_is_deadline();
+        let has_deadline = active.has_deadline;
 
         let mut planned_load = active.planned_load;
         let rate_changes = (0..scenario.clients.len()).map(|client| planned_load.changes(scenario, client)).collect();

@@ -27,7 +27,7 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     if run.settle != scenario.settle {
         resolved["settle"] = json!(run.settle.to_string());
     }
-    state_deadline(&mut resolved, scenario.settle_is_deadline());
+    state_deadline(&mut resolved, run.ending.has_deadline);
 
     let name = |node: NodeId| names.get(node.0 as usize).cloned().unwrap_or_default();
     let mut generated = plan.faults.iter().skip(scenario.plan.faults.len()).peekable();

@@ -24,7 +24,8 @@ use crate::run::life_cycles::LifeCycles;
 use crate::run::load_ends::LoadEnds;
 use crate::run::load_samples::LoadSamples;
 use crate::run::open_work::OpenWork;
-use crate::run::overtime::{HinderedWork, Overtime};
+use crate::run::overtime::{HinderedWork, begin_overtime, next_look_in_overtime};
+use crate::run::patience::Patience;
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
 use crate::run::recovery::{Probing, freeze, lost_machines};
@@ -92,6 +93,8 @@ pub(crate) struct ActiveRun<'a> {
     grace: Option<Box<Grace>>,
     /// The scenario's `settle`, with the grace that the run has had.
     pub(crate) settle: Span,
+    /// Whether work that is still open at the end of `settle` is late.
+    pub(crate) has_deadline: bool,
     /// The time by which the retransmissions have fired that were pending when the faults healed.
     resent_by: Time,
     /// Whether work was open when the final reads began.
@@ -118,7 +121,7 @@ pub(crate) enum RunStage {
     /// The clients generate the load of the scenario.
     Load,
     /// The faults have healed, except for those whose `for` still matters to a backlog.
-    Overtime(Overtime),
+    Overtime(Box<Patience>),
     /// The faults have healed, except for rollouts that still drain a replica. The deadlines of `liveness` and `settle` do not count yet.
     Healing,
     /// Everything has healed, and clients probe for liveness.
@@ -237,6 +240,7 @@ impl<'a> ActiveRun<'a> {
             comparison: None,
             grace: None,
             settle: scenario.settle,
+            has_deadline: scenario.settle_is_deadline(),
             resent_by: Time::ZERO,
             has_work_at_final_reads: false,
             load_ends: LoadEnds::default(),
@@ -330,8 +334,8 @@ impl<'a> ActiveRun<'a> {
             }
             Step::Token { class: class::CHECK, token: PROBES } => self.life_cycles.probe(&mut self.simulation),
             Step::Token { class: class::CHECK, token: LOOK_IN_OVERTIME } => {
-                if let RunStage::Overtime(overtime) = self.stage {
-                    self.heal(overtime);
+                if let RunStage::Overtime(overtime) = &self.stage {
+                    self.heal(Patience::clone(overtime));
                 }
             }
             Step::Token { class: class::CHECK, .. } => {}
@@ -377,7 +381,7 @@ impl<'a> ActiveRun<'a> {
         let is_read =
             if let RunStage::Settling(settling) = &mut self.stage { settling.reads_end(now) } else { false };
         match &self.stage {
-            RunStage::Load if self.is_drained() => self.heal(Overtime::begin(&self.simulation)),
+            RunStage::Load if self.is_drained() => self.heal(begin_overtime(&self.simulation)),
             RunStage::Healing if !self.injector.has_open_drain() => self.begin_recovery(),
             RunStage::Recovery(probing) if probing.is_over(now) => self.settle(),
             RunStage::Recovery(probing) if now >= probing.deadline => self.extend_or_end_recovery(),
@@ -455,13 +459,13 @@ impl<'a> ActiveRun<'a> {
     }
 
     /// Heals the faults, or during the overtime all that hinder no work.
-    fn heal(&mut self, overtime: Overtime) {
+    fn heal(&mut self, mut overtime: Patience) {
         let Self { scenario, seed, simulation, .. } = self;
         let mut next_look = None;
         let mut hindering = Vec::new();
         if scenario.heal != Heal::Nothing {
             self.spared_work = HinderedWork::all(scenario, simulation, &self.injector);
-            next_look = overtime.next_look(simulation, &self.spared_work);
+            next_look = next_look_in_overtime(&mut overtime, simulation, &self.spared_work);
         }
 
         if next_look.is_some() {
@@ -482,7 +486,7 @@ impl<'a> ActiveRun<'a> {
 
         if let Some(look) = next_look {
             self.simulation.schedule_token(look, class::CHECK, LOOK_IN_OVERTIME);
-            self.stage = RunStage::Overtime(overtime);
+            self.stage = RunStage::Overtime(Box::new(overtime));
         } else if self.scenario.heal != Heal::Nothing && self.injector.has_open_drain() {
             self.stage = RunStage::Healing;
         } else {
@@ -540,10 +544,14 @@ impl<'a> ActiveRun<'a> {
     /// Schedules the end of the run once the grace is over.
     fn follow_grace(&mut self, now: Time) {
         let Some(grace) = &mut self.grace else { return };
-        let Some(length) = grace.length_if_over(self.scenario, &mut self.simulation, now) else { return };
+        let Some((end, length)) = grace.look(self.scenario, &mut self.simulation, now) else { return };
 
+        // A probe has to be short, so it keeps its deadline.
+        if end.limit().is_some() && !self.scenario.is_probe() {
+            self.has_deadline = false;
+        }
         self.settle = self.settle + length;
-        self.simulation.schedule_token(grace.start + self.settle, class::CHECK, END_OF_RUN);
+        self.simulation.schedule_token(grace.start() + self.settle, class::CHECK, END_OF_RUN);
         self.grace = None;
     }
 

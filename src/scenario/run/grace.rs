@@ -2,32 +2,28 @@
 //!
 //! A fixed addition would be too short for a queue with a visibility timeout of 30 s, and too long for a quorum store without hinted
 //! handoff, which also agrees a minute later. So the run watches the system, and its resolved scenario has the sum as `settle`.
+//!
+//! If the grace meets a limit, the system may still be recovering. `settle` is then no deadline, and the epilogue follows the work.
 
-use partita_check::LEADER;
+use std::collections::BTreeSet;
+
 use partita_host::{NodeSet, Simulation};
 use partita_kernel::{Span, Time};
 
 use crate::model::faults::Heal;
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
-use crate::run::epilogue::event_budget;
-use crate::run::system_state::{ProcessState, ReplicaState, SystemState};
-
-/// The grace ends after this many steps without progress, unless a queue has a longer wait.
-const IDLE_STEPS: u64 = 20;
-const LONGEST: Span = Span::from_secs(3_600);
+use crate::run::open_work::{OpenWork, consumers_of};
+use crate::run::patience::{Look, Patience, Purpose, Wait, WaitEnd};
+use crate::run::system_state::SystemState;
+use crate::run::timers::pending_timers;
 
 #[derive(Clone)]
 pub(super) struct Grace {
-    pub(super) start: Time,
-    step: Span,
+    patience: Patience,
     next_look: Time,
-    last_event: u64,
     lost_machines: NodeSet,
     state: SystemState,
-    smallest_backlog: usize,
-    last_progress: Time,
-    patience: Span,
 }
 
 impl Grace {
@@ -38,97 +34,56 @@ impl Grace {
         resent_by: Time,
         lost_machines: impl FnOnce() -> NodeSet,
     ) -> Option<Self> {
-        let step = scenario.deep_run.filter(|_| scenario.heal != Heal::Nothing)?.recovery_step;
-        let start = simulation.now();
-        let lost_machines = lost_machines();
+        if scenario.heal == Heal::Nothing {
+            return None;
+        }
 
-        Some(Self {
-            start,
-            step,
-            next_look: start.max(resent_by) + step,
-            last_event: simulation.events() + event_budget(simulation.events()) / 8,
-            state: SystemState::of(scenario, simulation, &lost_machines),
-            lost_machines,
-            smallest_backlog: usize::MAX,
-            last_progress: start.max(resent_by),
-            patience: step.times(IDLE_STEPS),
-        })
+        let purpose = Purpose::Grace { step: scenario.deep_run?.recovery_step };
+        let patience = Patience::new(purpose, simulation.now(), simulation.events(), resent_by);
+        let lost_machines = lost_machines();
+        let state = SystemState::of(scenario, simulation, &lost_machines);
+        Some(Self { next_look: patience.next_look(), patience, lost_machines, state })
     }
 
-    /// Looks at the system if that is due. Returns the length of the grace if the system has recovered, or has had its chance.
-    pub(super) fn length_if_over(
+    pub(super) const fn start(&self) -> Time {
+        self.patience.start()
+    }
+
+    /// Looks at the system if that is due. Returns the ending and the length of the grace if it is over.
+    pub(super) fn look(
         &mut self,
         scenario: &Scenario,
         simulation: &mut Simulation,
         now: Time,
-    ) -> Option<Span> {
+    ) -> Option<(WaitEnd, Span)> {
         if now < self.next_look {
             return None;
         }
-        let elapsed = now.since(self.start);
-        self.next_look = now + self.step.max(Span::from_nanos(elapsed.as_nanos() / 8));
 
         let state = SystemState::of(scenario, simulation, &self.lost_machines);
-        let mut backlog = 0;
-        for service in scenario.service_indices() {
-            let held = backlog_of(scenario, &state, service);
-            backlog += held;
-            if held > 0 {
-                self.patience = self.patience.max(longest_wait(scenario, simulation, service).times(2));
-            }
-        }
-        if backlog < self.smallest_backlog {
-            self.smallest_backlog = backlog;
-            self.last_progress = now;
-        }
+        let mut open = OpenWork::before_settle(scenario, simulation, &state);
 
-        let is_serving = scenario.service_indices().all(|service| is_serving(scenario, &state, service));
-        let has_recovered = is_serving && backlog == 0 && state.has_same_objects_as(&self.state);
-        let is_stuck = now.since(self.last_progress) >= self.patience
-            || elapsed >= LONGEST
-            || simulation.events() >= self.last_event;
+        // Objects that change keep the grace open. They are no progress, or a store that never comes to rest would meet a limit.
+        if open.is_empty() {
+            let changed = scenario.service_indices().find(|&it| !state.has_same_objects_at(it, &self.state));
+            open.extend(changed.map(OpenWork::awaited_at));
+        }
         self.state = state;
-        (has_recovered || is_stuck).then(|| Span::from_millis(elapsed.as_nanos().div_ceil(1_000_000)))
+
+        let mut services = BTreeSet::new();
+        for work in open.iter().filter(|work| work.kind.is_backlog()) {
+            services.insert(work.service);
+            services.extend(consumers_of(scenario, work.service).into_iter().map(ServiceIndex));
+        }
+        let timers = pending_timers(scenario, simulation, &services, &open);
+
+        let look = Look { at: now, events: simulation.events(), open: &open, timers, has_advanced: false };
+        match self.patience.next(&look) {
+            Wait::LookAt(next) => {
+                self.next_look = next;
+                None
+            }
+            Wait::Over(end) => Some((end, Span::from_millis(now.since(self.start()).as_nanos().div_ceil(1_000_000)))),
+        }
     }
-}
-
-/// Counts the messages and writes that a service holds for others. The hints of a store are part of its repair, which `settle` limits.
-fn backlog_of(scenario: &Scenario, state: &SystemState, service: ServiceIndex) -> usize {
-    let is_store = scenario.routes.is_store(service.0);
-    let held = state.replicas(service).iter().flat_map(|replica| &replica.held);
-    held.filter(|held| !is_store || held.group.is_some()).count()
-}
-
-/// Returns the longest time for which a service or one of its consumers may rightly wait.
-fn longest_wait(scenario: &Scenario, simulation: &mut Simulation, service: ServiceIndex) -> Span {
-    let consumers = scenario.routes.workers(service.0).iter().chain(scenario.routes.followers(service.0));
-    let mut longest = Span::ZERO;
-    for spec in consumers.chain([&service.0]).map(|&index| &scenario.services[index]) {
-        let nodes = simulation.replicas(&spec.name).collect();
-        longest = longest.max(
-            simulation.longest_pending_wait(&nodes).min(LONGEST)
-                + spec.what.declaration().session_timeout.min(LONGEST),
-        );
-    }
-    longest
-}
-
-/// Whether no replica of a service is still starting, and each of its groups has the leader that it needs.
-fn is_serving(scenario: &Scenario, state: &SystemState, service: ServiceIndex) -> bool {
-    let spec = scenario.service(service);
-    if spec.what.declaration().external().is_some() {
-        // A real server that keeps exiting has a wait of its own.
-        return true;
-    }
-
-    let replicas = state.replicas(service);
-    let is_starting = |replica: &ReplicaState| {
-        replica.process == ProcessState::NotReady
-            || replica.process == ProcessState::Down && scenario.heal == Heal::Everything
-    };
-
-    let mut groups = replicas.chunks(spec.group_size().max(1) as usize);
-    let has_leaders = !spec.what.roles().contains(&LEADER)
-        || groups.all(|group| group.iter().any(|replica| replica.leads_in.is_some()));
-    has_leaders && !replicas.iter().any(is_starting)
 }

@@ -31,3 +31,4 @@ pub(crate) mod scaling;
 pub(crate) mod settling;
 pub(crate) mod stuck_calls;
 pub(crate) mod system_state;
+mod timers;

@@ -46,6 +46,8 @@ pub(crate) enum WorkKind {
     Memberships,
     /// The objects on which replicas differ although they promise to converge.
     Divergence,
+    /// Whatever a check waits for at a service, such as a write that it does not show yet. [`OpenWork::all`] does not list it.
+    Awaited,
 }
 
 impl WorkKind {
@@ -53,7 +55,9 @@ impl WorkKind {
     pub(crate) const fn is_backlog(self) -> bool {
         match self {
             Self::Messages | Self::DelayedWrites | Self::Requests | Self::Notices => true,
-            Self::Hints | Self::Recovery | Self::Leases | Self::Memberships | Self::Divergence => false,
+            Self::Hints | Self::Recovery | Self::Leases | Self::Memberships | Self::Divergence | Self::Awaited => {
+                false
+            }
         }
     }
 
@@ -61,9 +65,13 @@ impl WorkKind {
     const fn shrinks_only_by_progress(self) -> bool {
         match self {
             Self::Messages | Self::DelayedWrites | Self::Hints => true,
-            Self::Requests | Self::Notices | Self::Recovery | Self::Leases | Self::Memberships | Self::Divergence => {
-                false
-            }
+            Self::Requests
+            | Self::Notices
+            | Self::Recovery
+            | Self::Leases
+            | Self::Memberships
+            | Self::Divergence
+            | Self::Awaited => false,
         }
     }
 }
@@ -81,6 +89,21 @@ impl OpenWork {
         }
         list.add_notices();
         list.items
+    }
+
+    /// Lists the work for which a hunt delays the start of `settle`: acknowledged backlogs, starts and elections. The hints of a store
+    /// are part of its repair, which `settle` limits.
+    pub(super) fn before_settle(scenario: &Scenario, simulation: &Simulation, state: &SystemState) -> Vec<Self> {
+        let mut list = WorkList { scenario, simulation, state, items: Vec::new() };
+        for service in scenario.service_indices() {
+            list.add_acknowledged_backlog(service);
+            list.add_starts_and_elections(service);
+        }
+        list.items
+    }
+
+    pub(crate) const fn awaited_at(service: ServiceIndex) -> Self {
+        Self { service, kind: WorkKind::Awaited, group: None, count: 1 }
     }
 
     /// Returns the services that get this work next: the consumers of messages, or else the service that has it.
@@ -149,6 +172,18 @@ impl<'a> WorkList<'a> {
         self.add(service, WorkKind::Requests, requests);
     }
 
+    fn add_acknowledged_backlog(&mut self, service: ServiceIndex) {
+        let kind = &self.scenario.service(service).what;
+        let held = self.state.replicas(service).iter().map(|replica| replica.held.len()).sum();
+        if keeps_messages(&**kind) || self.scenario.routes.is_store(service.0) {
+            self.add_messages(service);
+        } else if kind.declaration().writes_behind {
+            self.add(service, WorkKind::DelayedWrites, held);
+        } else {
+            self.add(service, WorkKind::Requests, held);
+        }
+    }
+
     fn add_messages(&mut self, service: ServiceIndex) {
         let is_store = self.scenario.routes.is_store(service.0);
 
@@ -201,6 +236,25 @@ impl<'a> WorkList<'a> {
             recovering += shard.iter().filter(is_recovering).count();
         }
         self.add(service, WorkKind::Recovery, recovering);
+    }
+
+    /// Adds the replicas that are starting, and one for each shard without the leader that it needs.
+    fn add_starts_and_elections(&mut self, service: ServiceIndex) {
+        let kind = &self.scenario.service(service).what;
+        if kind.declaration().external().is_some() {
+            // A real server that keeps exiting has a wait of its own.
+            return;
+        }
+
+        let is_starting = |replica: &&ReplicaState| {
+            replica.process == ProcessState::NotReady
+                || replica.process == ProcessState::Down && self.scenario.heal == Heal::Everything
+        };
+        let mut count = self.state.replicas(service).iter().filter(is_starting).count();
+        if kind.roles().contains(&LEADER) {
+            count += self.shards(service).filter(|shard| shard.iter().all(|it| it.leads_in.is_none())).count();
+        }
+        self.add(service, WorkKind::Recovery, count);
     }
 
     fn add_leases(&mut self, service: ServiceIndex) {

@@ -10,15 +10,15 @@ use partita_kernel::{Span, Time};
 use crate::model::indices::ServiceIndex;
 use crate::model::routes::keeps_messages;
 use crate::model::scenario::Scenario;
-use crate::run::epilogue::{LONGEST_BOUND, event_budget, next_look_at_work};
 use crate::run::open_work::{OpenWork, WorkKind};
+use crate::run::patience::{Look, Patience, Purpose, Timers, Wait, WaitEnd};
 use crate::run::recovery::lost_machines;
 use crate::run::system_state::SystemState;
 
 /// A backlog, and an active fault on its way whose `for` has not passed.
 #[derive(Clone)]
 pub(crate) struct HinderedWork {
-    pub(crate) count: usize,
+    pub(crate) open: OpenWork,
     /// The service that has the work, and those to which it leads.
     pub(crate) services: Vec<ServiceIndex>,
     pub(crate) fault: FaultReport,
@@ -62,7 +62,7 @@ impl HinderedWork {
                 if let Some((start, lasts)) = fault.start.zip(lasts) {
                     let services = services.clone();
                     hindered.push(Self {
-                        count: work.count,
+                        open: work.clone(),
                         services,
                         fault: fault.clone(),
                         end_of_fault: start + lasts,
@@ -74,24 +74,23 @@ impl HinderedWork {
     }
 }
 
-/// The time after the load in which such faults go on. It has the limits of an epilogue.
-#[derive(Clone, Copy)]
-pub(crate) struct Overtime {
-    start: Time,
-    last_event: u64,
+pub(super) fn begin_overtime(simulation: &Simulation) -> Patience {
+    Patience::new(Purpose::Overtime, simulation.now(), simulation.events(), simulation.now())
 }
 
-impl Overtime {
-    pub(super) fn begin(simulation: &Simulation) -> Self {
-        let events = simulation.events();
-        Self { start: simulation.now(), last_event: events + event_budget(events) / 2 }
-    }
+/// Returns the time of the next look at this work, unless there is none or a limit is reached. The work that is left then is a doubt.
+pub(super) fn next_look_in_overtime(
+    patience: &mut Patience,
+    simulation: &Simulation,
+    work: &[HinderedWork],
+) -> Option<Time> {
+    let open: Vec<_> = work.iter().map(|it| it.open.clone()).collect();
+    let events = simulation.events();
+    let look = Look { at: simulation.now(), events, open: &open, timers: Timers::default(), has_advanced: false };
 
-    /// Returns the time of the next look at this work, unless there is none or a limit is reached.
-    pub(super) fn next_look(self, simulation: &Simulation, work: &[HinderedWork]) -> Option<Time> {
-        let first_end = work.iter().map(|it| it.end_of_fault).min()?;
-        let elapsed = simulation.now().since(self.start);
-        let is_within_limits = elapsed < LONGEST_BOUND && simulation.events() < self.last_event;
-        is_within_limits.then(|| first_end.min(self.start + next_look_at_work(elapsed).min(LONGEST_BOUND)))
+    match patience.next(&look) {
+        Wait::LookAt(next) => work.iter().map(|it| it.end_of_fault.min(next)).min(),
+        Wait::Over(WaitEnd::Done | WaitEnd::AtLimit(_)) => None,
+        Wait::Over(WaitEnd::Stuck) => unreachable!("work that a fault hinders is never stuck"),
     }
 }

@@ -129,7 +129,7 @@ pub(super) struct Look<'a> {
 
 /// One wait in progress.
 #[derive(Clone, Debug)]
-pub(super) struct Patience {
+pub(crate) struct Patience {
     purpose: Purpose,
     start: Time,
     /// The time by which the retransmissions have fired that were pending at the start. No stall begins earlier.

@@ -124,9 +124,13 @@ impl SystemState {
         self.services == other.services
     }
 
+    /// Whether each replica of a service has the same objects in both states.
+    pub(crate) fn has_same_objects_at(&self, service: ServiceIndex, other: &Self) -> bool {
+        self.replicas(service).iter().zip(other.replicas(service)).all(|(one, other)| one.entries == other.entries)
+    }
+
     pub(crate) fn has_same_objects_as(&self, other: &Self) -> bool {
-        let mut pairs = self.services.iter().flatten().zip(other.services.iter().flatten());
-        pairs.all(|(one, other)| one.entries == other.entries)
+        (0..self.services.len()).all(|service| self.has_same_objects_at(ServiceIndex(service), other))
     }
 }
 
