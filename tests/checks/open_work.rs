@@ -171,6 +171,50 @@ fn work_that_outlasts_a_limit_is_inconclusive_and_named() {
     }
 }
 
+/// Returns a store whose replicas compare their objects once a day, and have no other repair.
+fn rarely_repaired(faults: Json, check: &str) -> Json {
+    let keys = json!({ "uniform": { "count": 1000 } });
+    json!({
+        "version": 1, "title": "A rare repair", "duration": "10s",
+        "services": {
+            "db": { "quorum": { "r": 1, "w": 1, "anti_entropy_every": "24h", "without": ["read_repair", "hinted_handoff"] } },
+        },
+        "clients": { "app": { "calls": "db", "arrivals": { "constant": "5/s" }, "operations": { "write": 1 }, "keys": keys } },
+        "faults": faults,
+        "hypothesis": { "always": [check] },
+    })
+}
+
+#[test]
+fn a_repair_that_is_due_after_the_limit_refutes_nothing() {
+    let partition = json!([{ "partition": { "groups": [["db-2"], ["db-0", "db-1", "app"]], "at": "5s" } }]);
+    let mut file = rarely_repaired(partition, "convergence");
+    let early = run(&file);
+    assert_eq!(early.verdict, Verdict::Inconclusive);
+    assert_says(explanation(&early), &["its limit of an hour", "`\"settle\": \"2h\"`"]);
+
+    // Each of the two other replicas needs at most two intervals.
+    file["settle"] = json!("96h");
+    file["settle_is_deadline"] = json!(false);
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+}
+
+#[test]
+fn a_rare_repair_does_not_excuse_writes_that_no_replica_has() {
+    let wipe = json!([{ "restart": { "where": ["db-0", "db-1", "db-2"], "at": "5s", "after": "1s", "disk_keeps": "wiped" } }]);
+    assert_eq!(run(&rarely_repaired(wipe, "lost_writes")).verdict, UNSAFE);
+}
+
+#[test]
+fn a_long_settle_does_not_hide_that_work_is_stuck() {
+    let crash = json!([{ "crash": { "where": ["worker-0"], "at": "5s", "permanent": true } }]);
+    let mut file = with("backlog-waits", "faults", crash);
+    file["hypothesis"]["always"] = json!(["lost_writes"]);
+    file["settle"] = json!("2h");
+    file["settle_is_deadline"] = json!(false);
+    assert_eq!(run(&file).verdict, LATE);
+}
+
 #[test]
 fn abandoned_work_counts_once_and_from_the_start() {
     for (name, observed) in [
@@ -263,6 +307,24 @@ fn a_hunt_does_not_blame_slow_work() {
         let hunt = folder(&format!("slow-work-{name}"), name).document(&command, 0);
         assert_eq!(hunt["verdict"], "holds", "{name}");
     }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_hunt_does_not_start_a_deadline_while_a_backlog_shrinks() {
+    // Thirteen jobs already outlast the hour for which a hunt delays `settle`.
+    let file = json!({
+        "version": 1, "title": "Slow jobs", "duration": "10s", "settle": "5s",
+        "services": {
+            "db": { "single": {} },
+            "jobs": { "queue": { "visibility_timeout": "10m" } },
+            "worker": { "handler": { "from": { "queue": "jobs" }, "steps": [{ "wait": "5m" }, { "call": "db" }] } },
+        },
+        "clients": { "app": { "calls": "jobs", "arrivals": { "constant": "2/s" }, "operations": { "append": 1 } } },
+        "hypothesis": { "always": ["lost_writes"] },
+    });
+    let folder = Folder::new("endless-grace").with("design.json", file.to_string());
+    assert_eq!(folder.document("hunt design.json --seeds 0..1", 3)["verdict"], "inconclusive");
 }
 
 #[test]

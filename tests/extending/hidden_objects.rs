@@ -1,6 +1,6 @@
 //! `lost_writes` and `doubled` of a store that shows no objects, which are judged from its final reads.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use partita::check::{Class, Verdict};
 use partita::prelude::*;
@@ -20,13 +20,15 @@ struct Faults {
     /// It answers no read before this many seconds after its start.
     mute_seconds: u64,
     shows_objects: bool,
+    /// If this is not zero, it applies all appends in turn, and needs this long for each.
+    time_per_job: Span,
 }
 
 #[derive(Clone)]
 struct Jobs {
     faults: Faults,
     appends: u64,
-    delayed: Option<(Key, i64)>,
+    delayed: VecDeque<(Key, i64)>,
     logs: BTreeMap<Key, Vec<i64>>,
 }
 
@@ -42,8 +44,13 @@ impl Node for Jobs {
             }
             Request::Append { key, element } => {
                 self.appends += 1;
-                if self.appends == 3 {
-                    self.delayed = Some((key, element));
+                if !self.faults.time_per_job.is_zero() {
+                    self.delayed.push_back((key, element));
+                    if self.delayed.len() == 1 {
+                        cx.set_timer((), self.faults.time_per_job);
+                    }
+                } else if self.appends == 3 {
+                    self.delayed.push_back((key, element));
                     cx.set_timer((), self.faults.delay);
                 } else {
                     self.logs.entry(key).or_default().push(element);
@@ -54,8 +61,12 @@ impl Node for Jobs {
         }
     }
 
-    fn timer(&mut self, (): (), _: &mut Context<'_, Self>) {
-        let Some((key, element)) = self.delayed.take() else { return };
+    fn timer(&mut self, (): (), cx: &mut Context<'_, Self>) {
+        let Some((key, element)) = self.delayed.pop_front() else { return };
+        if !self.delayed.is_empty() {
+            cx.set_timer((), self.faults.time_per_job);
+        }
+
         let copies = if self.faults.is_lost { 0 } else { 1 + usize::from(self.faults.is_doubled) };
         self.logs.entry(key).or_default().extend(vec![element; copies]);
     }
@@ -72,7 +83,7 @@ impl Protocol for Faults {
     type Node = Jobs;
 
     fn node(&self, _: Birth) -> Jobs {
-        Jobs { faults: *self, appends: 0, delayed: None, logs: BTreeMap::new() }
+        Jobs { faults: *self, appends: 0, delayed: VecDeque::new(), logs: BTreeMap::new() }
     }
 }
 
@@ -133,6 +144,19 @@ fn a_later_write_is_lost_unless_the_named_setting_waits_for_it() {
     // The append is made at 0.2 s or 0.3 s, the run settles twice for a second, and the reads are repeated for a minute.
     assert!(explanation.contains("repeated until 62s after") && explanation.contains("`settle`"), "{explanation}");
     assert_eq!(run(late_by(600), json!({ "settle": "10m" })).verdict, Verdict::Holds);
+}
+
+#[test]
+fn writes_that_still_appear_in_the_last_round_of_reads_are_a_doubt() {
+    // Ten jobs take 200 s. Two of them end between the rounds after 30 s and 60 s.
+    let slow = Faults { time_per_job: Span::from_secs(20), ..Faults::default() };
+    let impatient = run(slow, json!({}));
+    assert_eq!(verdicts(&impatient), [Verdict::Inconclusive; 2]);
+
+    // That is twice the time so far, in whole minutes.
+    support::assert_says(&impatient.checks[0].explanation, &["its last round of reads", "`\"settle\": \"4m\"`"]);
+    let advised = run(slow, json!({ "settle": "4m", "settle_is_deadline": false }));
+    assert_eq!(verdicts(&advised), [Verdict::Holds; 2]);
 }
 
 #[test]

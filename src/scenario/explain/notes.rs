@@ -3,7 +3,7 @@
 use crate::explain::findings::Check;
 use crate::explain::words::names::{rounded, rounded_instant};
 use crate::format::chaos::CHAOS;
-use crate::judge::endings::{reached_limit, way_beyond_hour};
+use crate::judge::endings::{reached_limit, way_beyond_limit};
 use crate::judge::stuck_calls;
 use crate::judge::unfinished_work::work_in_words;
 use crate::lint::warnings;
@@ -101,9 +101,9 @@ fn work_note(run: &FinishedRun<'_>) -> Option<String> {
             let open = work_in_words(run.scenario, &run.ending.open_work);
             text!("The system needed up to {} after the load to finish its work: {}.", after_load, open)
         }
-        Some(limit) if work.is_limited => {
+        Some(limit) if run.ending.is_work_limited() => {
             text!("This work was still open when the epilogue reached {}: {}.", limit, left)
-                .then(way_beyond_hour(run))
+                .then(way_beyond_limit(run))
         }
         _ => text!("This work was left after the load, and made no more progress: {}.", left),
     };

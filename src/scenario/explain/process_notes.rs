@@ -12,7 +12,7 @@ use crate::observe::aftermath::RepeatedTest;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 use crate::run::ending::Moment;
-use crate::run::epilogue::LONGEST_BOUND;
+use crate::run::patience::LONGEST_WAIT;
 
 pub(crate) fn process_notes(
     run: &FinishedRun<'_>,
@@ -27,7 +27,7 @@ pub(crate) fn process_notes(
 
     let has_no_duplicate = checks.iter().any(|it| it.finding.check == "doubled" && it.verdict == Verdict::Holds);
     let watched = run.ending.state(Moment::Last).at.since(run.ending.sealed.at).whole_seconds();
-    if has_no_duplicate && run.scenario.waits_for_processes() && !watched.is_zero() && watched < LONGEST_BOUND {
+    if has_no_duplicate && run.scenario.waits_for_processes() && !watched.is_zero() && watched < LONGEST_WAIT {
         notes.push(format!(
             "`doubled` looked until {watched} after the run. If a job may run again later, set a `settle`."
         ));

@@ -9,7 +9,7 @@ use crate::model::indices::ServiceIndex;
 use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, Wait};
 use crate::run::ending::Moment;
-use crate::run::epilogue::LONGEST_BOUND;
+use crate::run::patience::{LONGEST_WAIT, WaitLimit};
 use crate::run::system_state::ProcessState;
 
 /// The largest number of nodes or faults in a sentence.
@@ -124,15 +124,23 @@ pub(super) fn cut_short(run: &FinishedRun<'_>) -> Text {
     let open = (!open.is_empty()).then(|| text!("This work was still open: {}.", work_in_words(run.scenario, open)));
     text!("The system had not come to rest when the epilogue of the run reached {}.", limit)
         .then(open)
-        .then(awaited_redelivery(run).or_else(|| way_beyond_hour(run)))
+        .then(awaited_redelivery(run).or_else(|| way_beyond_limit(run)))
 }
 
-/// Says how to follow work that the epilogue's limit of an hour has cut off.
-pub(crate) fn way_beyond_hour(run: &FinishedRun<'_>) -> Option<Text> {
-    let hours = 2 * (run.settle + LONGEST_BOUND).as_nanos() / LONGEST_BOUND.as_nanos();
-    (run.ending.is_work_limited() && run.ending.length_of_work() >= LONGEST_BOUND).then(|| {
-        text!("To follow it for longer, set `\"settle\": \"{}h\"` and `\"settle_is_deadline\": false`.", hours)
-    })
+/// Says how to follow work that the epilogue's limit of time has cut off.
+pub(crate) fn way_beyond_limit(run: &FinishedRun<'_>) -> Option<Text> {
+    let settle = match run.ending.reached_limit()? {
+        WaitLimit::Hour => format!("{}h", 2 * (run.settle + LONGEST_WAIT).as_nanos() / LONGEST_WAIT.as_nanos()),
+        WaitLimit::LastRound => {
+            let waited = run.ending.state(Moment::Last).at.since(run.ending.sealed.at);
+            format!("{}m", 2 * (run.settle + waited).as_nanos().div_ceil(Span::from_secs(60).as_nanos()))
+        }
+        WaitLimit::Events => return None,
+    };
+    Some(text!(
+        "To follow it for longer, set `\"settle\": \"{}\"` and `\"settle_is_deadline\": false`.",
+        Text::prose(&settle)
+    ))
 }
 
 /// Names the limit that has ended the epilogue, if one has.
@@ -141,11 +149,12 @@ pub(crate) fn reached_limit(run: &FinishedRun<'_>) -> Option<&'static str> {
     match epilogue.ended_early {
         Some(End::BudgetSpent) => Some("its limit of events"),
         Some(End::MemorySpent) => Some("the memory limit"),
-        None if run.ending.is_work_limited() && run.ending.length_of_work() >= LONGEST_BOUND => {
-            Some("its limit of an hour")
-        }
-        None if run.ending.is_work_limited() => Some("its limit of events"),
-        _ => None,
+        Some(_) => None,
+        None => Some(match run.ending.reached_limit()? {
+            WaitLimit::Hour => "its limit of an hour",
+            WaitLimit::Events => "its limit of events",
+            WaitLimit::LastRound => "its last round of reads",
+        }),
     }
 }
 
@@ -165,7 +174,7 @@ pub(super) fn shown_in_epilogue() -> Text {
 
 /// Says for how long the repeated reads have waited for a write. A store that hides its objects may still have it in a queue.
 pub(super) fn never_read(waited: Span) -> Text {
-    let advice = (waited < LONGEST_BOUND)
+    let advice = (waited < LONGEST_WAIT)
         .then(|| text!("If the system may need longer to apply a write, set a longer `settle`."));
     text!(
         "The final reads were repeated until {} after its acknowledgement, and none returned it.",

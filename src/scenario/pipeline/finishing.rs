@@ -10,7 +10,8 @@ use crate::pipeline::aftermath;
 use crate::pipeline::folding::Folder;
 use crate::run::active::ActiveRun;
 use crate::run::ending::FollowedWork;
-use crate::run::epilogue::{ActiveEpilogue, event_budget};
+use crate::run::epilogue::ActiveEpilogue;
+use crate::run::patience::event_budget;
 use crate::run::repeated_reads::RepeatedReads;
 
 /// What is known of a run when its trace ends, and the records that only the trace needs.
@@ -94,6 +95,7 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
         let active = ActiveEpilogue {
             scenario: run.scenario,
             settle: run.settle,
+            has_deadline: run.ending.has_deadline,
             simulation,
             injector: run.injector.clone(),
             life_cycles: run.life_cycles.clone(),
@@ -111,7 +113,7 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
 
         // Work that is still open matters to the final state only if it can reach a store that is judged.
         let is_cut_short = match (&epilogue.ended_early, &epilogue.work) {
-            (None, _) => false,
+            (None, _) => epilogue.cut_short_by.is_some(),
             (Some(_), Some(work @ FollowedWork { simulation: None, .. })) => {
                 !questions.awaited_services(&work.state).is_empty()
             }

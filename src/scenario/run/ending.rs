@@ -6,6 +6,7 @@ use partita_kernel::{Span, Time};
 use crate::model::indices::ServiceIndex;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::open_work::OpenWork;
+use crate::run::patience::{WaitEnd, WaitLimit};
 use crate::run::system_state::SystemState;
 
 /// The instants at which checks and figures look at the system. Without an epilogue they are all the same.
@@ -57,6 +58,10 @@ pub(crate) struct Epilogue {
     /// The time after which no object changed any more in the first part.
     pub(crate) stable_after: Span,
     pub(crate) ended_early: Option<End>,
+    /// The limit that has ended the wait of a check in the first part, if one has.
+    pub(crate) limit_of_first_part: Option<WaitLimit>,
+    /// The limit at which the epilogue has ended while a store might still have shown what a check waited for.
+    pub(crate) cut_short_by: Option<WaitLimit>,
 }
 
 /// The result of following the open work.
@@ -70,8 +75,7 @@ pub(crate) struct FollowedWork {
     pub(crate) length: Span,
     /// The work that was still open.
     pub(crate) left: Vec<OpenWork>,
-    /// Whether a limit has ended the wait. Otherwise the work that is left is stuck.
-    pub(crate) is_limited: bool,
+    pub(crate) end: WaitEnd,
     /// If the work is stuck, the time before which an open call must have been made to count as its cause.
     pub(crate) overdue_before: Option<Time>,
 }
@@ -114,7 +118,15 @@ impl Ending {
 
     /// Whether a write that is still on its way at `Settled` is late. Without a deadline it has to be stuck.
     pub(crate) fn may_be_late(&self) -> bool {
-        self.has_deadline || !self.is_cut_short && !self.is_work_limited()
+        let is_check_limited = self.epilogue.as_ref().is_some_and(|epilogue| epilogue.limit_of_first_part.is_some());
+        self.has_deadline || !self.is_cut_short && !self.is_work_limited() && !is_check_limited
+    }
+
+    /// Returns the limit that has ended a wait of the epilogue, if one has.
+    pub(crate) fn reached_limit(&self) -> Option<WaitLimit> {
+        let epilogue = self.epilogue.as_ref()?;
+        let limit_of_work = epilogue.work.as_ref().and_then(|work| work.end.limit());
+        epilogue.cut_short_by.or(limit_of_work).or(epilogue.limit_of_first_part)
     }
 
     pub(crate) fn followed_work(&self) -> Option<&FollowedWork> {
@@ -132,6 +144,6 @@ impl Ending {
 
     /// Whether the [unfinished work](Self::unfinished_work) might have ended with more time.
     pub(crate) fn is_work_limited(&self) -> bool {
-        self.followed_work().map_or(!self.open_work.is_empty(), |work| work.is_limited)
+        self.followed_work().map_or(!self.open_work.is_empty(), |work| work.end.limit().is_some())
     }
 }

@@ -18,7 +18,10 @@ use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::run::ending::{Epilogue, FollowedWork};
 use crate::run::life_cycles::LifeCycles;
-use crate::run::open_work::OpenWork;
+use crate::run::open_work::{OpenWork, WorkKind};
+use crate::run::patience::{
+    LONGEST_IDLE_TIMER, LONGEST_WAIT, Look, Patience, Purpose, Timers, Wait, WaitEnd, WaitLimit,
+};
 use crate::run::prober::PROBES;
 use crate::run::recovery::thaw;
 use crate::run::repeated_reads::{ObjectsToRead, RepeatedReads};
@@ -27,29 +30,7 @@ use crate::run::rounds::Rounds;
 use crate::run::settling::has_final_reads;
 use crate::run::stuck_calls::{has_long_call_in_progress, is_hopeless};
 use crate::run::system_state::SystemState;
-
-/// A part lasts at most this many times the longest of `settle` and the timers of the awaited services.
-const TIMERS_PER_PART: u64 = 10;
-
-/// A protocol that counts ticks sets only short timers, and may still need seconds for an election.
-const SHORTEST_BOUND: Span = Span::from_secs(10);
-pub(crate) const LONGEST_BOUND: Span = Span::from_secs(3_600);
-
-/// A job may consist of several waits in a row. So without a deadline, work gets this many of its longest wait before it counts as
-/// stuck, as long as that takes at most `FRUITLESS_EVENTS`.
-const FRUITLESS_WAITS: u64 = 4;
-const FRUITLESS_EVENTS: u64 = 200_000;
-
-/// A queue that allows more deliveries than this is meant never to give a message up.
-const MOST_ROUNDS: u64 = 100;
-
-/// A part with fewer events goes on until its bound even if a backlog is stuck.
-const CHEAP_EVENTS: u64 = 50_000;
-
-/// Returns the largest number of events in the epilogue of a run with this many. Each part may last ten times as long as the run.
-pub(crate) const fn event_budget(events_of_run: u64) -> u64 {
-    events_of_run.saturating_mul(2 * TIMERS_PER_PART).saturating_add(2_000_000)
-}
+use crate::run::timers::pending_timers;
 
 /// Returns the services that have to act before a state can be judged. Nothing is open if there are none.
 pub(crate) type AwaitedServices<'a> = &'a dyn Fn(&SystemState) -> BTreeSet<ServiceIndex>;
@@ -58,6 +39,7 @@ pub(crate) type AwaitedServices<'a> = &'a dyn Fn(&SystemState) -> BTreeSet<Servi
 pub(crate) struct ActiveEpilogue<'a> {
     pub(crate) scenario: &'a Scenario,
     pub(crate) settle: Span,
+    pub(crate) has_deadline: bool,
     pub(crate) simulation: Simulation,
     pub(crate) injector: Injector,
     pub(crate) life_cycles: LifeCycles,
@@ -73,48 +55,35 @@ pub(crate) struct ActiveEpilogue<'a> {
     pub(crate) is_simulating: fn(bool),
 }
 
-/// The result of one part of the epilogue.
-struct PartEnd {
+/// What a wait of the epilogue is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Subject {
+    /// All open work. The wait does not depend on the hypothesis.
+    Work,
+    /// The services that a check awaits, and the replicas that still drain.
+    Checks,
+}
+
+/// The system during a wait, and after its end.
+struct Snapshot {
     state: SystemState,
+    open: Vec<OpenWork>,
+    /// The services that a check awaits. It is empty in a wait for the work.
     awaited: BTreeSet<ServiceIndex>,
+}
+
+/// The result of one wait.
+struct Waited {
+    last: Snapshot,
+    end: WaitEnd,
+    length: Span,
+    /// The time after which no object changed any more.
     stable_after: Span,
+    overdue_before: Option<Time>,
+    /// The limit that has ended the wait before the stores had come to rest. A limit that only a backlog has met is not among these: the
+    /// checks know each write of a backlog, and doubt just those.
+    limit_for_stores: Option<WaitLimit>,
     ended_early: Option<End>,
-}
-
-/// The longest times for which the awaited services wait.
-#[derive(Clone, Copy, Default)]
-struct Waits {
-    /// The longest timer of a store, or `settle`.
-    at_stores: Span,
-    upstream: Span,
-    /// A coordinator polls the sessions of its consumers, so no timer shows when one expires.
-    session: Span,
-    /// The number of waits upstream that may pass without visible progress, such as the deliveries that a queue allows.
-    rounds: u64,
-    /// The time until the retransmissions have fired that were pending at the start of the part. The other waits count from then.
-    resent_after: Span,
-}
-
-impl Waits {
-    /// Returns the time by which every wait has had its chance. A session counts twice, because a new coordinator starts it anew.
-    fn needed(self, last_progress: Span) -> Span {
-        let timers = TIMERS_PER_PART.max(self.rounds + 2);
-        let for_timers = self.at_stores.max(self.upstream).times(timers).max(SHORTEST_BOUND);
-        last_progress.max(self.resent_after) + for_timers + self.session.times(2)
-    }
-
-    /// Returns the greatest length of a part.
-    fn bound(self, extension: Span) -> Span {
-        self.needed(extension).min(LONGEST_BOUND)
-    }
-
-    /// Returns the time from which a backlog counts as stuck: the stores have had their full time, and every wait upstream has ended.
-    fn patience(self, last_progress: Span) -> Span {
-        let for_stores = self.at_stores.times(TIMERS_PER_PART).max(SHORTEST_BOUND);
-        let for_upstream =
-            last_progress.max(self.resent_after) + self.upstream.times(self.rounds.max(1)) + self.session;
-        (self.resent_after + for_stores).max(for_upstream)
-    }
 }
 
 impl ActiveEpilogue<'_> {
@@ -122,57 +91,93 @@ impl ActiveEpilogue<'_> {
     pub(crate) fn run(mut self, open_work: &[OpenWork]) -> (Epilogue, Option<SpanTrees>) {
         let start = self.simulation.now();
         let may_heal = self.scenario.heal != Heal::Everything;
+        let mut stable_after = Span::ZERO;
+        let mut limit_for_stores = None;
+        let mut ended_early = None;
 
         let mut work = None;
         let mut awaited_in_vain = BTreeSet::new();
-        let mut ended_early = None;
         if !open_work.is_empty() {
-            let followed;
-            (followed, ended_early) = self.follow_work(open_work.to_vec());
-            awaited_in_vain = self.services_for(&followed.left);
-            work = Some(followed);
+            let first = Snapshot { state: self.state(), open: open_work.to_vec(), awaited: BTreeSet::new() };
+            let purpose = Purpose::Epilogue { is_frugal: self.has_deadline, precedes_healing: may_heal };
+            let waited = self.wait(Subject::Work, purpose, first);
+
+            awaited_in_vain = self.services_for(&waited.last.open);
+            stable_after = waited.stable_after;
+            limit_for_stores = waited.limit_for_stores;
+            ended_early = waited.ended_early;
+            work = Some(FollowedWork {
+                state: waited.last.state,
+                simulation: None,
+                stable_after,
+                length: waited.length,
+                left: waited.last.open,
+                end: waited.end,
+                overdue_before: waited.overdue_before,
+            });
         }
         let life_cycles = self.life_cycles.clone();
-        let mut stable_after = work.as_ref().map_or(Span::ZERO, |work| work.stable_after);
         let mut awaited = match &work {
             Some(work) => (self.awaited_services)(&work.state),
             None => (self.awaited_services)(&self.state()),
         };
 
         let mut continued = None;
+        let mut limit_of_first_part = None;
         let is_draining = self.life_cycles.open_grace(&self.simulation).is_some();
         if ended_early.is_none() && (!awaited.is_subset(&awaited_in_vain) || is_draining) {
             self.seal(&mut work);
             let earlier = self.simulation.now().since(start);
+            let waited = self.wait_for_checks(awaited, may_heal);
 
-            // Workers that retry against a store that stays down must leave enough events for the second part.
-            let events = self.simulation.events();
-            let part = self.run_part(awaited, may_heal.then(|| events + event_budget(events) / 8));
-            if !part.stable_after.is_zero() {
-                stable_after = earlier + part.stable_after;
+            if !waited.stable_after.is_zero() {
+                stable_after = earlier + waited.stable_after;
             }
-            (continued, awaited, ended_early) = (Some(part.state), part.awaited, part.ended_early);
+            continued = Some(waited.last.state);
+            awaited = waited.last.awaited;
+            if !awaited.is_empty() {
+                limit_of_first_part = waited.end.limit();
+            }
+            limit_for_stores = waited.limit_for_stores;
+            ended_early = waited.ended_early;
         }
         let spans = self.simulation.take_spans();
 
-        let mut is_confirmed = true;
+        let mut reads = WaitEnd::Done;
         if ended_early.is_none() && !self.objects_to_read().is_empty() {
             self.seal(&mut work);
-            ended_early = self.repeat_final_reads().err();
+            (reads, ended_early) = self.repeat_final_reads();
             continued = Some(self.state());
-            is_confirmed = self.objects_to_read().is_empty();
         }
 
         let mut healed = None;
-        if may_heal && ended_early.is_none() && !(awaited.is_empty() && is_confirmed) {
+        if may_heal && ended_early.is_none() && !(awaited.is_empty() && reads == WaitEnd::Done) {
             self.seal(&mut work);
             self.heal();
-            ended_early = self.run_part(awaited, None).ended_early.or_else(|| self.repeat_final_reads().err());
+            let waited = self.wait_for_checks(awaited, false);
+
+            awaited = waited.last.awaited;
+            limit_for_stores = waited.limit_for_stores;
+            ended_early = waited.ended_early;
+            if ended_early.is_none() {
+                (reads, ended_early) = self.repeat_final_reads();
+            }
             healed = Some(self.state());
         }
 
-        let simulation = self.simulation;
-        (Epilogue { simulation, work, life_cycles, continued, healed, stable_after, ended_early }, spans)
+        let cut_short_by = if awaited.is_empty() { reads.limit() } else { limit_for_stores.or(reads.limit()) };
+        let epilogue = Epilogue {
+            simulation: self.simulation,
+            work,
+            life_cycles,
+            continued,
+            healed,
+            stable_after,
+            ended_early,
+            limit_of_first_part,
+            cut_short_by,
+        };
+        (epilogue, spans)
     }
 
     /// Keeps the simulation as it was at the end of the work, so that no figure depends on the time for which checks wait.
@@ -183,91 +188,136 @@ impl ActiveEpilogue<'_> {
         }
     }
 
-    /// Runs until no work is open, the work is stuck, or a limit is reached. Also returns the reason if the simulation cannot go on.
-    fn follow_work(&mut self, open: Vec<OpenWork>) -> (FollowedWork, Option<End>) {
-        let start = self.simulation.now();
-        let first_event = self.simulation.events();
-        let share_of_budget = if self.scenario.settle_is_deadline() { 8 } else { 2 };
-        let extended_until = first_event + event_budget(first_event) / share_of_budget;
+    fn wait_for_checks(&mut self, awaited: BTreeSet<ServiceIndex>, precedes_healing: bool) -> Waited {
+        let state = self.state();
+        let first = Snapshot { open: self.work_for_checks(&awaited, &state), state, awaited };
+        self.wait(Subject::Checks, Purpose::Epilogue { is_frugal: true, precedes_healing }, first)
+    }
 
-        let mut waits = self.waits_of_work(&open, self.first_waits());
-        let mut least_work = total(&open);
-        let mut last_progress = Span::ZERO;
-        let mut event_of_progress = first_event;
-        let mut extension = Span::ZERO;
-        let mut elapsed = Span::ZERO;
-        let mut work = FollowedWork {
-            state: self.state(),
-            simulation: None,
-            stable_after: Span::ZERO,
-            length: Span::ZERO,
-            left: open,
-            is_limited: false,
-            overdue_before: None,
+    /// Runs until no work is open, the work is stuck, or a limit is reached. It looks at least once, because faults may just have healed.
+    fn wait(&mut self, subject: Subject, purpose: Purpose, mut last: Snapshot) -> Waited {
+        let start = self.simulation.now();
+        let events = self.simulation.events();
+        let mut patience = Patience::new(purpose, start, events, self.simulation.last_retransmission());
+        let timers = self.timers(subject, &last);
+        patience.note(&Look { at: start, events, open: &last.open, timers, has_advanced: false });
+
+        let mut at = patience.next_look();
+        let mut stable_after = Span::ZERO;
+        let mut overdue_before = None;
+        let (end, ended_early) = loop {
+            let ended_early = self.advance_to(at);
+            let earlier = last;
+            last = self.snapshot(subject, &earlier);
+            if !last.state.has_same_objects_as(&earlier.state) {
+                stable_after = at.since(start);
+            }
+
+            if ended_early.is_some() {
+                let end = if last.open.is_empty() { WaitEnd::Done } else { WaitEnd::AtLimit(WaitLimit::Events) };
+                break (end, ended_early);
+            }
+            if !last.open.is_empty() && is_hopeless(self.scenario, &mut self.simulation, &last.open) {
+                break (WaitEnd::Stuck, None);
+            }
+
+            let has_advanced = self.has_advanced(subject, &earlier, &last, patience.last_progress());
+            let timers = self.timers(subject, &last);
+            match patience.next(&Look {
+                at,
+                events: self.simulation.events(),
+                open: &last.open,
+                timers,
+                has_advanced,
+            }) {
+                Wait::LookAt(next) => at = next,
+                Wait::Over(WaitEnd::Stuck) => {
+                    overdue_before = Some(patience.overdue_before());
+                    break (WaitEnd::Stuck, None);
+                }
+                Wait::Over(end) => break (end, None),
+            }
         };
 
-        loop {
-            elapsed = next_look_at_work(elapsed).min(waits.bound(extension));
-            let ended_early = self.advance_to(start + elapsed);
+        let length = at.since(start);
+        assert_eq!(end == WaitEnd::Done, last.open.is_empty(), "a wait is done exactly if no work is left");
+        assert!(stable_after <= length && length <= LONGEST_WAIT, "a wait keeps its limit of time");
 
-            let state = self.state();
-            let left = OpenWork::all(self.scenario, &self.simulation, &state);
-            if !state.has_same_objects_as(&work.state) {
-                work.stable_after = elapsed;
+        let limit_for_stores = if patience.waits_only_for_backlog() { None } else { end.limit() };
+        Waited { last, end, length, stable_after, overdue_before, limit_for_stores, ended_early }
+    }
 
-                // A replica that works off a long log differs on the same objects throughout. Under a backlog, repeats change them too.
-                if !left.iter().any(|it| it.kind.is_backlog()) {
-                    last_progress = elapsed;
-                }
-            }
-            if total(&left) < least_work || work.left.iter().any(|earlier| earlier.has_shrunk_in(&left)) {
-                least_work = least_work.min(total(&left));
-                last_progress = elapsed;
-            }
-            if has_long_call_in_progress(self.scenario, &mut self.simulation, start + last_progress) {
-                last_progress = elapsed;
-            }
-            work.state = state;
-            work.left = left;
-            work.length = elapsed;
-            if work.left.is_empty()
-                || ended_early.is_none() && is_hopeless(self.scenario, &mut self.simulation, &work.left)
-            {
-                return (work, ended_early);
-            }
+    fn snapshot(&self, subject: Subject, earlier: &Snapshot) -> Snapshot {
+        let state = self.state();
+        if subject == Subject::Work {
+            let open = OpenWork::all(self.scenario, &self.simulation, &state);
+            return Snapshot { state, open, awaited: BTreeSet::new() };
+        }
 
-            // No timer shows how long a handler needs for its backlog. So the bound moves on while that shrinks, unless it gets costly.
-            waits = self.waits_of_work(&work.left, waits);
-            let events = self.simulation.events();
-            if events < extended_until {
-                extension = last_progress;
-            }
-            if last_progress == elapsed {
-                event_of_progress = events;
-            }
+        // Asking the checks costs a pass over the history.
+        let awaited =
+            if state.is_same_as(&earlier.state) { earlier.awaited.clone() } else { (self.awaited_services)(&state) };
+        Snapshot { open: self.work_for_checks(&awaited, &state), state, awaited }
+    }
 
-            // Workers that retry a poison message would go on until the bound, at a hundred times the cost of the run.
-            let is_patient = !self.scenario.settle_is_deadline() && events < event_of_progress + FRUITLESS_EVENTS;
-            let rounds = waits.rounds.max(if is_patient { FRUITLESS_WAITS } else { 1 });
-            let is_costly = events >= first_event + CHEAP_EVENTS && work.left.iter().any(|it| it.kind.is_backlog());
-            let is_stuck = elapsed
-                >= if is_costly {
-                    Waits { rounds, ..waits }.patience(last_progress)
-                } else {
-                    waits.needed(last_progress)
-                };
-            let is_needed_for_healing = self.scenario.heal != Heal::Everything && events >= extended_until;
-            work.is_limited =
-                ended_early.is_some() || !is_stuck && (elapsed >= waits.bound(extension) || is_needed_for_healing);
-            if is_stuck && ended_early.is_none() {
-                // Workers that retry a poison message always have young calls open, which are not to blame.
-                let half_of_stall = Span::from_nanos((elapsed - last_progress).as_nanos() / 2);
-                work.overdue_before = Some(start + (elapsed - half_of_stall.max(waits.upstream).min(elapsed)));
+    /// Lists what the checks wait for. The work at the awaited services is part of it, because it shows their progress.
+    fn work_for_checks(&self, awaited: &BTreeSet<ServiceIndex>, state: &SystemState) -> Vec<OpenWork> {
+        let mut services = awaited.clone();
+        services.extend(self.life_cycles.open_graces(&self.simulation).map(|(service, _)| ServiceIndex(service)));
+        if services.is_empty() {
+            return Vec::new();
+        }
+
+        let mut open = OpenWork::all(self.scenario, &self.simulation, state);
+        open.retain(|work| awaited.contains(&work.service));
+        open.extend(services.into_iter().map(OpenWork::awaited_at));
+        open
+    }
+
+    /// Whether there was progress between two looks that the counts of the work do not show.
+    fn has_advanced(&mut self, subject: Subject, earlier: &Snapshot, later: &Snapshot, last_progress: Time) -> bool {
+        // A replica that works off a long log differs on the same objects throughout. Under a backlog, repeats change them too.
+        let has_backlog = later.open.iter().any(|work| work.kind.is_backlog());
+        match subject {
+            Subject::Work => {
+                !has_backlog && !later.state.has_same_objects_as(&earlier.state)
+                    || has_long_call_in_progress(self.scenario, &mut self.simulation, last_progress)
             }
-            if is_stuck || work.is_limited {
-                return (work, ended_early);
+            Subject::Checks => {
+                !has_backlog && later.awaited.iter().any(|&it| !later.state.has_same_objects_at(it, &earlier.state))
             }
         }
+    }
+
+    /// Returns the longest times for which the open work may rightly show no progress.
+    fn timers(&mut self, subject: Subject, snapshot: &Snapshot) -> Timers {
+        let scenario = self.scenario;
+        let services = match subject {
+            Subject::Work => self.services_for(&snapshot.open),
+            Subject::Checks => snapshot.awaited.clone(),
+        };
+        let mut timers = pending_timers(scenario, &mut self.simulation, &services, &snapshot.open);
+
+        // Real processes get their time in the rounds of the final reads.
+        let is_real = |&index: &ServiceIndex| scenario.service(index).what.declaration().external().is_some();
+        if services.is_empty() || !services.iter().all(is_real) {
+            timers.at_stores = timers.at_stores.max(self.settle.min(LONGEST_IDLE_TIMER));
+        }
+
+        // A pending decision of an autoscaler is no open work, but a backlog may be waiting for the replicas that it adds.
+        for scale in services.iter().filter_map(|&service| scenario.service(service).operated.scale.as_ref()) {
+            timers.upstream = timers.upstream.max(scale.value.time_of_step());
+        }
+        timers.upstream = timers.upstream.max(self.life_cycles.open_grace(&self.simulation).unwrap_or_default());
+
+        // A replicated service polls for its deadlines, so that only its settings show them.
+        for work in snapshot.open.iter().filter(|work| work.kind != WorkKind::Awaited) {
+            let declaration = scenario.service(work.service).what.declaration();
+            let timeout = declaration.visibility_timeout.max(declaration.lease).unwrap_or_default();
+            timers.upstream = timers.upstream.max(timeout);
+            timers.deliveries = timers.deliveries.max(declaration.max_deliveries().map_or(0, u64::from));
+        }
+        timers
     }
 
     /// Returns the services that have some work, and those to which it leads.
@@ -282,78 +332,10 @@ impl ActiveEpilogue<'_> {
         services
     }
 
-    fn first_waits(&self) -> Waits {
-        Waits { resent_after: self.simulation.last_retransmission().since(self.simulation.now()), ..Waits::default() }
-    }
-
-    /// Extends the waits that are known so far by those of some work. A replicated service polls for its deadlines, so that only its
-    /// settings show them.
-    fn waits_of_work(&mut self, work: &[OpenWork], known: Waits) -> Waits {
-        let mut waits = self.longest_waits(&self.services_for(work), known);
-        for item in work {
-            let declaration = self.scenario.service(item.service).what.declaration();
-            let timeout = declaration.visibility_timeout.max(declaration.lease).unwrap_or_default();
-            waits.upstream = waits.upstream.max(timeout.min(LONGEST_BOUND));
-            waits.rounds = waits.rounds.max(declaration.max_deliveries().map_or(0, u64::from).min(MOST_ROUNDS));
-        }
-        waits
-    }
-
     fn heal(&mut self) {
         self.injector.heal_all(&mut self.simulation);
         thaw(&mut self.simulation, self.frozen);
         self.life_cycles.notice_starts(&mut self.simulation);
-    }
-
-    /// Runs until no check waits, the bound is reached, or a backlog is stuck. It also stops at the first look after `last_event`.
-    fn run_part(&mut self, awaited: BTreeSet<ServiceIndex>, last_event: Option<u64>) -> PartEnd {
-        let start = self.simulation.now();
-        let costly_from = self.simulation.events() + CHEAP_EVENTS;
-        let extended_until = self.simulation.events() + event_budget(self.simulation.events()) / 8;
-        let mut part = PartEnd { state: self.state(), awaited, stable_after: Span::ZERO, ended_early: None };
-        let mut waits = self.longest_waits(&part.awaited, self.first_waits());
-        let mut smallest_backlog = part.state.backlog();
-        let mut last_progress = Span::ZERO;
-        let mut extension = Span::ZERO;
-
-        for look in times_of_looks() {
-            let elapsed = look.min(waits.bound(extension));
-            part.ended_early = self.advance_to(start + elapsed);
-
-            let state = self.state();
-            if !state.has_same_objects_as(&part.state) {
-                part.stable_after = elapsed;
-                if state.backlog() == 0 && !self.scenario.settle_is_deadline() {
-                    last_progress = elapsed;
-                }
-            }
-            if !state.is_same_as(&part.state) {
-                part.awaited = (self.awaited_services)(&state);
-            }
-            if state.backlog() < smallest_backlog {
-                smallest_backlog = state.backlog();
-                last_progress = elapsed;
-            }
-            part.state = state;
-
-            // A periodic timer that was about to fire shows its full length only now.
-            waits = self.longest_waits(&part.awaited, waits);
-
-            // Workers that retry a poison message would go on until the bound, at a hundred times the cost of the run.
-            let events = self.simulation.events();
-            let is_stuck = smallest_backlog > 0 && events >= costly_from && elapsed >= waits.patience(last_progress);
-
-            // No timer shows how long a handler needs for its backlog. So the bound moves on while that shrinks, unless it gets costly.
-            if events < extended_until {
-                extension = last_progress;
-            }
-            let is_over = elapsed >= waits.bound(extension) || last_event.is_some_and(|last| events >= last);
-            let is_final = part.awaited.is_empty() && self.life_cycles.open_grace(&self.simulation).is_none();
-            if is_final || part.ended_early.is_some() || is_over || is_stuck {
-                break;
-            }
-        }
-        part
     }
 
     fn state(&self) -> SystemState {
@@ -370,13 +352,14 @@ impl ActiveEpilogue<'_> {
         }
     }
 
-    /// Reads the unconfirmed objects in rounds, until none is left or the last round is over.
-    fn repeat_final_reads(&mut self) -> Result<(), End> {
+    /// Reads the unconfirmed objects in rounds, until none is left or the last round is over. Also returns the reason if the simulation
+    /// cannot go on.
+    fn repeat_final_reads(&mut self) -> (WaitEnd, Option<End>) {
         let mut rounds = Rounds::new(self.scenario, self.processes, self.simulation.now());
         while let Some(round) = rounds.next(&mut self.simulation) {
             let unconfirmed = self.objects_to_read();
             if unconfirmed.is_empty() {
-                break;
+                return (WaitEnd::Done, None);
             }
 
             for objects in unconfirmed {
@@ -386,51 +369,15 @@ impl ActiveEpilogue<'_> {
                     continue;
                 };
                 let ended_early = self.advance_to(deadline);
-                self.repeated_reads.finish(self.simulation.now());
-                ended_early.map_or(Ok(()), Err)?;
+                if self.repeated_reads.finish(self.simulation.now()) {
+                    rounds.note_progress();
+                }
+                if ended_early.is_some() {
+                    return (WaitEnd::AtLimit(WaitLimit::Events), ended_early);
+                }
             }
         }
-        Ok(())
-    }
-
-    /// Extends the waits that are known so far by those that the awaited services have now.
-    fn longest_waits(&mut self, awaited: &BTreeSet<ServiceIndex>, known: Waits) -> Waits {
-        let scenario = self.scenario;
-        let mut stores = NodeSet::default();
-        let mut others = NodeSet::default();
-        let mut session = known.session;
-
-        // A pending decision of an autoscaler is no open work, but a backlog may be waiting for the replicas that it adds.
-        let mut scaling = Span::ZERO;
-
-        for &index in awaited {
-            let service = scenario.service(index);
-            let nodes = if scenario.routes.is_store(index.0) { &mut stores } else { &mut others };
-            self.simulation.replicas(&service.name).for_each(|node| _ = nodes.insert(node));
-            session = session.max(service.what.declaration().session_timeout);
-            scaling = scaling.max(service.operated.scale.as_ref().map_or(Span::ZERO, |it| it.value.time_of_step()));
-        }
-
-        // Real processes get their time in the rounds of the final reads.
-        let is_real = |&index: &ServiceIndex| scenario.service(index).what.declaration().external().is_some();
-        let settle = if !awaited.is_empty() && awaited.iter().all(is_real) { Span::ZERO } else { self.settle };
-
-        Waits {
-            at_stores: self
-                .simulation
-                .longest_pending_wait(&stores)
-                .max(settle)
-                .clamp(known.at_stores, LONGEST_BOUND),
-            upstream: self
-                .simulation
-                .longest_pending_wait(&others)
-                .max(self.life_cycles.open_grace(&self.simulation).unwrap_or_default())
-                .max(scaling)
-                .clamp(known.upstream, LONGEST_BOUND),
-            session: session.min(LONGEST_BOUND),
-            resent_after: known.resent_after,
-            rounds: known.rounds,
-        }
+        (rounds.end(self.objects_to_read().is_empty()), None)
     }
 
     /// Processes all events up to an instant, or until the repeated reads have ended. Returns the reason if the simulation cannot go on.
@@ -463,20 +410,4 @@ impl ActiveEpilogue<'_> {
             }
         }
     }
-}
-
-/// Returns 10 ms, 20 ms, 30 ms, 50 ms, 100 ms and so on, until beyond the longest bound. A look costs a pass over the history, so looks get rarer.
-fn times_of_looks() -> impl Iterator<Item = Span> {
-    (1..=6).flat_map(|exponent| [1, 2, 3, 5].map(|digit| Span::from_millis(digit * 10u64.pow(exponent))))
-}
-
-/// Returns the time of the next look at open work. That costs no pass over the history, so it comes at most an eighth later.
-pub(super) fn next_look_at_work(elapsed: Span) -> Span {
-    let millis = elapsed.as_nanos() / 1_000_000;
-    let step = if millis < 10_000 { 100 } else { 1_000 };
-    Span::from_millis((millis + millis / 8).max(millis + step) / step * step)
-}
-
-fn total(work: &[OpenWork]) -> usize {
-    work.iter().map(|item| item.count).sum()
 }

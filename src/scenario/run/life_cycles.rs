@@ -99,10 +99,16 @@ impl LifeCycles {
 
     /// Returns the longest grace among the services in which a draining replica still has work that a kill may interrupt.
     pub(crate) fn open_grace(&self, simulation: &Simulation) -> Option<Span> {
-        let is_at_risk = |node| {
+        self.open_graces(simulation).map(|(_, grace)| grace).max()
+    }
+
+    /// Returns each of those services, with its longest grace.
+    pub(super) fn open_graces(&self, simulation: &Simulation) -> impl Iterator<Item = (usize, Span)> {
+        let is_at_risk = move |node| {
             (simulation.is_departing(node) || simulation.is_scaled_in(node)) && simulation.has_work_in_progress(node)
         };
-        self.0.iter().filter(|it| it.replicas.nodes().any(is_at_risk)).filter_map(|it| it.longest_grace).max()
+        let draining = self.0.iter().filter(move |it| it.replicas.nodes().any(is_at_risk));
+        draining.filter_map(|it| Some((it.service, it.longest_grace?)))
     }
 
     /// Returns the first time from `from` on at which callers had a replica on their list. Without a life cycle it is always listed.

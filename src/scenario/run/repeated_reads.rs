@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{Key, Simulation, Step, class};
+use partita_host::{Key, Simulation, Step, Value, class};
 use partita_kernel::Time;
 use partita_load::{Load, Outcome};
 
@@ -22,6 +22,8 @@ pub(crate) struct RepeatedReads {
     loads: usize,
     open: Option<OpenReads>,
     pub(super) answers: RepeatedAnswers,
+    /// The values that any round has returned for each object.
+    known_values: BTreeMap<(ServiceIndex, Key), BTreeSet<Value>>,
 }
 
 /// The reads of one round through one service.
@@ -33,7 +35,7 @@ struct OpenReads {
 
 impl RepeatedReads {
     pub(crate) const fn new(seed: u64) -> Self {
-        Self { seed, loads: 0, open: None, answers: BTreeMap::new() }
+        Self { seed, loads: 0, open: None, answers: BTreeMap::new(), known_values: BTreeMap::new() }
     }
 
     /// Begins to read some objects at an instant. Returns the time by which the reads have ended, unless no client can make them.
@@ -68,14 +70,24 @@ impl RepeatedReads {
         load.ended() == *total
     }
 
-    /// Gives up the reads that are still open, and notes the answers of the others.
-    pub(super) fn finish(&mut self, now: Time) {
-        let Some(OpenReads { service, load, .. }) = self.open.take() else { return };
+    /// Gives up the reads that are still open, and notes the answers of the others. Returns whether an object has changed to a value
+    /// that no earlier round has returned.
+    pub(super) fn finish(&mut self, now: Time) -> bool {
+        let Some(OpenReads { service, load, .. }) = self.open.take() else { return false };
         let recording = load.finish(now);
         for (place, read) in recording.history.operations.iter().enumerate() {
             if let (Some(key), false, Outcome::Ok(value)) = (read.request.key(), read.is_degraded(), &read.outcome) {
                 self.answers.entry((service, key)).or_default().push((recording.replica_of(place), value.clone()));
             }
         }
+
+        let mut has_changed = false;
+        for (&object, answers) in &self.answers {
+            let known = self.known_values.entry(object).or_default();
+            let known_before = known.len();
+            known.extend(answers.iter().map(|(_, value)| value.clone()));
+            has_changed |= known_before > 0 && known.len() > known_before;
+        }
+        has_changed
     }
 }

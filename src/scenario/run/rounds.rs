@@ -1,17 +1,24 @@
 //! The times at which a system that shows no open work is asked again: by a read, by a check, or whether its server stays up.
 //!
 //! Slow work is not lost work. So without a written `settle`, real processes get up to an hour, as the work of models does.
+//!
+//! The schedule is sparser than that of [`Patience`](super::patience::Patience), because each round of real processes costs system calls.
+//! Such a system shows no timers either, so it is stuck if the last round has found no progress.
 
 use partita_host::Simulation;
 use partita_kernel::{Span, Time};
 use partita_store::ExternalRun;
 
 use crate::model::scenario::Scenario;
+use crate::run::patience::{LONGEST_WAIT, WaitEnd, WaitLimit};
 
 /// The times of the rounds after the first look, in seconds.
 const ROUNDS: [u64; 15] = [0, 1, 3, 7, 15, 30, 60, 120, 240, 420, 600, 1_200, 1_800, 2_700, 3_600];
 
-const LONGEST_WAIT: Span = Span::from_secs(ROUNDS[ROUNDS.len() - 1]);
+const _: () = assert!(
+    Span::from_secs(ROUNDS[ROUNDS.len() - 1]).as_nanos() == LONGEST_WAIT.as_nanos(),
+    "the rounds fill a wait"
+);
 
 pub(crate) const SHORT_WAIT: Span = Span::from_secs(60);
 
@@ -43,12 +50,14 @@ pub(crate) struct Rounds<'a> {
     waits_since: Time,
     first_call: u64,
     next: usize,
+    /// Whether the latest round has shown progress.
+    has_progress: bool,
 }
 
 impl<'a> Rounds<'a> {
     pub(crate) fn new(scenario: &'a Scenario, processes: Option<&'a dyn ExternalRun>, start: Time) -> Self {
         let first_call = processes.map_or(0, ExternalRun::system_calls);
-        Self { scenario, processes, start, waits_since: start, first_call, next: 0 }
+        Self { scenario, processes, start, waits_since: start, first_call, next: 0, has_progress: false }
     }
 
     /// Counts the time and the system calls since the end of a run as a part of the wait.
@@ -67,9 +76,27 @@ impl<'a> Rounds<'a> {
             self.next += 1;
 
             if round >= now || self.is_last(self.next - 1) {
+                self.has_progress = false;
                 self.slow_down_restarts(simulation);
                 return Some(round.max(now));
             }
+        }
+    }
+
+    pub(super) const fn note_progress(&mut self) {
+        self.has_progress = true;
+    }
+
+    /// Returns how the wait has ended after its last round.
+    pub(super) fn end(self, is_done: bool) -> WaitEnd {
+        assert!(self.next > 0 && self.is_last(self.next - 1), "the last round has been made");
+
+        if is_done {
+            WaitEnd::Done
+        } else if self.has_progress {
+            WaitEnd::AtLimit(WaitLimit::LastRound)
+        } else {
+            WaitEnd::Stuck
         }
     }
 

@@ -114,11 +114,6 @@ impl SystemState {
         &self.services[service.into().0]
     }
 
-    /// Counts the requests that replicas still have to pass on.
-    pub(crate) fn backlog(&self) -> usize {
-        self.services.iter().flatten().map(|replica| replica.held.len() + replica.in_progress.len()).sum()
-    }
-
     /// Whether the two states differ only in their time.
     pub(crate) fn is_same_as(&self, other: &Self) -> bool {
         self.services == other.services
