@@ -156,8 +156,9 @@ pub(crate) fn inconclusive_runs(name: &str, search: Search, seeds: u64) -> Outco
     let scenario = read(&file(name, search)?)?;
     let mut inconclusive = 0;
     for seed in 0..seeds {
-        match scenario.measure(seed).map_err(|error| error.to_string())?.verdict {
-            Verdict::Holds => {}
+        let run = scenario.measure(seed).map_err(|error| error.to_string())?;
+        match run.verdict {
+            _ if run.holds_as_far_as_exercised() => {}
             Verdict::Inconclusive => inconclusive += 1,
             _ => return Err(format!("seed {seed} is refuted")),
         }

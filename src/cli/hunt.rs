@@ -292,7 +292,8 @@ fn search(
                 format!("{failure}, under seed {seed}. `--seeds {seed}..{} --no-shrink` reports it.", seed + 1)
             });
         }
-        let total = if arguments.has_usual_budget { affordable_seeds(hunt).min(all_seeds) } else { all_seeds };
+        let may_end_sooner = arguments.has_usual_budget && hunt.exercises.are_complete();
+        let total = if may_end_sooner { affordable_seeds(hunt).min(all_seeds) } else { all_seeds };
         bar.set_length(total);
         bar.set_position(hunt.runs);
         bar.set_message(counted(hunt.exposure.faults, "fault"));
@@ -475,11 +476,14 @@ impl HuntOutcome<'_> {
             _ if doubt.is_some() => {
                 format!("INCONCLUSIVE  No failure in {seeds}, but none of them judged the file's expectations.\n\n")
             }
+            _ if !hunt.lacks_conclusive_runs() => {
+                format!("INCONCLUSIVE  No failure in {seeds}, but together they left something untested.\n\n")
+            }
             _ => format!("INCONCLUSIVE  No failure in {seeds}, but too few of them tested the system.\n\n"),
         };
         text += &self.report.table(width);
 
-        if let Some(doubt) = doubt {
+        if let Some(doubt) = doubt.or_else(|| hunt.doubt_about_exercises()) {
             text.push('\n');
             wrap(&mut text, &doubt, "  ", width);
             return text + "\n";
@@ -529,6 +533,9 @@ impl HuntOutcome<'_> {
             "exposure": hunt.exposure,
             "never_reached": self.report.unreached_paths(),
             "unmet_assertions": hunt.unmet_assertions(),
+            "unexercised": Value::from_iter(hunt.exercises.lacking().map(|(check, reason, words)| {
+                json!({ "check": check, "reason": reason.name(), "description": words.to_string() })
+            })),
             "crash_sites": Value::from_iter(hunt.sites.iter().map(|(site, faults)| {
                 json!({ "service": site.service, "site": site.name, "faults": faults })
             })),

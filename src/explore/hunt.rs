@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_check::{Class, Verdict};
 use partita_host::End;
-use partita_scenario::{Exposure, Run, RunError, Scenario, Site};
+use partita_scenario::{Exercises, Exposure, Run, RunError, Scenario, Site};
 
 use super::determinism::Fingerprint;
 use super::pool::Pool;
@@ -37,6 +37,8 @@ pub struct Hunt {
     pub has_unexplained_failure: bool,
     /// The messages of the assertions that some run has to make true, each with whether one has.
     pub assertion_goals: BTreeMap<String, bool>,
+    /// The things on which the checks depend, each of which some run has to exercise.
+    pub exercises: Exercises,
     /// Whether the hunt ran no seed, because none could fail.
     pub has_nothing_to_check: bool,
     /// The number of runs that hold although a check left out something that could have changed its verdict.
@@ -133,10 +135,20 @@ impl Hunt {
         self.merge(Self::of(run));
     }
 
-    /// Whether the hunt has neither found a failure nor tested its expectations in at least half of its runs.
-    pub const fn is_inconclusive(&self) -> bool {
+    /// Whether the hunt has neither found a failure nor tested all that its file declares.
+    pub fn is_inconclusive(&self) -> bool {
+        self.found.is_none() && (self.lacks_conclusive_runs() || !self.exercises.are_complete())
+    }
+
+    /// Whether fewer than half of its runs have tested the expectations, or one of them casts doubt on all.
+    pub const fn lacks_conclusive_runs(&self) -> bool {
         let is_in_doubt = self.is_unsupported || self.has_unexplained_failure;
-        self.found.is_none() && (self.runs == 0 || self.inconclusive * 2 > self.runs || is_in_doubt)
+        self.runs == 0 || self.inconclusive * 2 > self.runs || is_in_doubt
+    }
+
+    /// Says what no seed has exercised, if only that keeps the hunt from passing.
+    pub fn doubt_about_exercises(&self) -> Option<String> {
+        if self.found.is_some() || self.lacks_conclusive_runs() { None } else { self.exercises.doubt() }
     }
 
     /// Whether further seeds are pointless: the code cannot be simulated, or many runs had no check or no fault.
@@ -158,7 +170,7 @@ impl Hunt {
 
     pub fn of(run: &Run) -> Self {
         let failure = Self::failure_of(run);
-        let is_inconclusive = failure.is_none() && run.verdict != Verdict::Holds;
+        let is_inconclusive = failure.is_none() && !run.holds_as_far_as_exercised();
         let is_partial = run.verdict == Verdict::Holds && run.checks_with_decisive_omissions().next().is_some();
         let of_hypothesis = run.expectations.iter().map(|(_, count)| count).sum();
         let judged_under_faults = if run.only_reorders_tasks { 0 } else { of_hypothesis };
@@ -180,6 +192,7 @@ impl Hunt {
             is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),
             has_unexplained_failure: run.has_unexplained_failure(),
             assertion_goals: goals.map(|(message, assertion)| (message.clone(), assertion.is_met)).collect(),
+            exercises: run.exercises.clone(),
             has_nothing_to_check: false,
             partly_judged: is_partial.into(),
             exposure: run.exposure,
@@ -202,6 +215,7 @@ impl Hunt {
         self.partly_judged += next.partly_judged;
         self.exposure += next.exposure;
         self.reached.extend(next.reached);
+        self.exercises.merge(next.exercises);
         self.found = self.found.take().or(next.found);
         self.fingerprint = self.fingerprint.take().or(next.fingerprint);
         self.system_calls += next.system_calls;

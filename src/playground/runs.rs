@@ -159,7 +159,7 @@ pub(super) fn hunt(
             return Ok(json!({ "seed": seed.to_string(), "failure": failure(found), "text": format!("{kept:#}\n") }));
         }
 
-        doubted_seed = doubted_seed.or((run.verdict != Verdict::Holds).then_some(seed));
+        doubted_seed = doubted_seed.or((!run.holds_as_far_as_exercised()).then_some(seed));
         tell(json!({ "runs": hunt.runs }));
         if hunt.is_hopeless() {
             break;
@@ -168,11 +168,11 @@ pub(super) fn hunt(
 
     let lines = HuntReport { scenario: &scenario, hunt: &hunt }.lines();
     let doubt = match doubted_seed {
-        Some(seed) if hunt.is_inconclusive() => {
+        Some(seed) if hunt.lacks_conclusive_runs() => {
             let run = simulate(&document, &scenario, seed, Needs::CAUSES)?;
             run.checks.into_iter().find(|it| it.verdict != Verdict::Holds).map(|it| it.explanation)
         }
-        _ => scenario.doubt_about_hunt(),
+        _ => scenario.doubt_about_hunt().or_else(|| hunt.doubt_about_exercises()),
     };
     Ok(json!({ "runs": hunt.runs, "doubt": doubt, "lines": lines }))
 }

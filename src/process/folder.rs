@@ -40,7 +40,13 @@ pub(crate) struct Program {
 
 impl Program {
     pub(crate) fn commands_for(&self, request: &Request) -> Vec<&str> {
-        let (false, Request::Custom { name, .. }) = (self.has_client, request) else { return Vec::new() };
+        let Request::Custom { name, .. } = request else { return Vec::new() };
+
+        // A `client` gets all operations, except those with the prefix of a template.
+        if self.has_client && CommandKind::of(name) == CommandKind::Plain {
+            return Vec::new();
+        }
+
         let names = self.commands.iter().map(String::as_str);
         names.filter(|it| it.starts_with(name) && CommandKind::of(it).is_of_load()).collect()
     }

@@ -222,7 +222,8 @@ impl Node for ProcessNode {
 
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         self.advance(cx, |machine, hosted, cx| {
-            if !machine.replica.service.program.has_client {
+            let program = &machine.replica.service.program;
+            if !program.has_client || !program.commands_for(request).is_empty() {
                 if let Err(reason) = machine.start_operation(id, request) {
                     cx.reply(id, Reply::NotDone(reason));
                 }

@@ -48,7 +48,7 @@ use partita_explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
 use partita_report::{
     Caveats, HuntReport, Selection, TraceFile, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
 };
-use partita_scenario::{Document, Provenance, Registry, Run, Scenario};
+use partita_scenario::{Document, Exercises, Provenance, Registry, Run, Scenario};
 
 use changed_design::TestedFile;
 use environment::Environment;
@@ -277,7 +277,7 @@ impl Property {
                 }
             }
             tally.add(&run);
-            if run.verdict != Verdict::Holds {
+            if !run.holds_as_far_as_exercised() {
                 inconclusive = inconclusive.or(Some(case));
             }
         }
@@ -287,11 +287,12 @@ impl Property {
                 Err(format!("No run put the hypothesis to the test; the first has {}", case.story()?))
             }
             None if held == 0 => Err("There was nothing to run: no seeds, or PARTITA_CASES=0.".to_owned()),
-            Some(case) if hunted.as_ref().is_some_and(|(_, hunt)| hunt.is_inconclusive()) => Err(format!(
+            Some(case) if hunted.as_ref().is_some_and(|(_, hunt)| hunt.lacks_conclusive_runs()) => Err(format!(
                 "Only {held} of {} runs put the hypothesis to the test; the first that did not has {}",
                 held + tally.inconclusive,
                 case.story()?
             )),
+            _ if let Some(doubt) = tally.exercises.doubt() => Err(doubt),
             _ => {
                 if let Some((scenario, hunt)) = &hunted {
                     if let Some(doubt) = scenario.doubt_about_hunt() {
@@ -341,6 +342,7 @@ struct CaseTally {
     held: u64,
     inconclusive: u64,
     caveats: Caveats,
+    exercises: Exercises,
 }
 
 impl CaseTally {
@@ -348,8 +350,10 @@ impl CaseTally {
     const USUALLY_INCONCLUSIVE: u64 = 10;
 
     fn add(&mut self, run: &Run) {
-        self.held += u64::from(run.verdict == Verdict::Holds);
-        self.inconclusive += u64::from(run.verdict != Verdict::Holds);
+        let has_held = run.holds_as_far_as_exercised();
+        self.held += u64::from(has_held);
+        self.inconclusive += u64::from(!has_held);
+        self.exercises.merge(run.exercises.clone());
         self.caveats.merge(Caveats::of(run));
     }
 

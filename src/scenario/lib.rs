@@ -61,6 +61,7 @@ pub use {
         fingerprint::{canonical, fingerprint, is_unedited},
         migrate::Provenance,
     },
+    judge::exercises::Exercises,
     model::{
         guarantee::Guarantee,
         revision::{ForeignFailure, REVISION, SIMULATION_REVISION, stamp},

@@ -162,3 +162,71 @@ fn only_an_eventually_command_follows_a_driver_that_was_killed() {
     workspace.shell_script("work/tests/eventually_up", "echo still down; exit 1");
     assert_has(&workspace.explanations(1), &["tests/eventually_up of work-0 exited with code 1", "| still down"]);
 }
+
+/// Returns a command that reports a true or a false `always`.
+fn check(message: &str, is_true: bool) -> String {
+    report("always", message, &is_true.to_string())
+}
+
+fn hunted(workspace: &Workspace, seeds: &str, code: i32) -> Value {
+    serde_json::from_str(&workspace.run(&format!("hunt test.json --seeds {seeds} --format json"), code)[0]).unwrap()
+}
+
+#[test]
+fn a_command_starts_although_no_client_names_it() {
+    for name in ["anytime_audit", "anytime_Audit.sh", "serial_driver_audit", "parallel_driver_audit"] {
+        let (workspace, scenario) = template(&["parallel_driver_write"]);
+        workspace.shell_script("work/tests/parallel_driver_write", &check("the write was accepted", true));
+        workspace.scenario(&merged(scenario, json!({ "faults": [] })));
+
+        workspace.shell_script(&format!("work/tests/{name}"), &check("the books balance", false));
+        assert_has(&workspace.explanations(1), &["\"the books balance\" failed"]);
+        workspace.shell_script(&format!("work/tests/{name}"), &check("the books balance", true)).explanations(0);
+    }
+}
+
+#[test]
+fn a_template_needs_no_clients_and_its_kept_failure_passes_after_the_repair() {
+    let (workspace, mut scenario) = template(&[]);
+    scenario.as_object_mut().unwrap().remove("clients");
+    workspace.shell_script("work/client", "cat > /dev/null").scenario(&scenario);
+    workspace.shell_script("work/tests/parallel_driver_write", &check("the write was accepted", true));
+    workspace.shell_script("work/tests/anytime_audit", &check("the books balance", false));
+
+    assert_has(&workspace.run("hunt test.json --out bug.json", 1)[0], &["and 1 operation"]);
+    workspace.run("run bug.json", 1);
+
+    workspace.shell_script("work/tests/anytime_audit", &check("the books balance", true));
+    workspace.run("run bug.json", 0);
+    hunted(&workspace, "0..2", 0);
+}
+
+#[test]
+fn no_client_is_added_if_an_expectation_would_count_its_operations() {
+    let (workspace, mut scenario) = template(&["parallel_driver"]);
+    scenario["hypothesis"]["always"] = json!(["assertions", { "availability": { "at_least": "50%" } }]);
+    workspace.shell_script("work/tests/parallel_driver_write", "true");
+    workspace.shell_script("work/tests/anytime_audit", &check("the books balance", false));
+    assert_has(
+        &workspace.scenario(&scenario).explanations(3),
+        &["tests/anytime_audit of \"work\", which never started"],
+    );
+    assert_eq!(hunted(&workspace, "0..2", 3)["unexercised"][0]["reason"], "unstarted_command");
+
+    scenario["clients"]["audit"] = scenario["clients"]["parallel_driver"].clone();
+    scenario["clients"]["audit"]["operations"] = json!({ "custom": { "anytime_audit": {} } });
+    workspace.scenario(&scenario).explanations(1);
+}
+
+#[test]
+fn a_hunt_runs_the_singleton_and_the_other_drivers_under_different_seeds() {
+    let (workspace, scenario) = template(&["parallel_driver"]);
+    workspace.shell_script("work/tests/parallel_driver_write", "true").scenario(&scenario);
+    workspace.shell_script("work/tests/singleton_driver_all", &check("the suite passes", false));
+    assert_has(&workspace.run("run test.json", 0)[0], &["Not judged", "tests/singleton_driver_all"]);
+    assert_has(&workspace.run("hunt test.json --seeds 0..1", 3)[0], &["tests/singleton_driver_all"]);
+    workspace.run("hunt test.json --seeds 0..3 --no-shrink", 1);
+
+    workspace.shell_script("work/tests/singleton_driver_all", &check("the suite passes", true));
+    assert_eq!(hunted(&workspace, "0..3", 0)["inconclusive"], 0);
+}

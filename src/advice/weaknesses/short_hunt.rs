@@ -5,7 +5,7 @@ use std::ops::Range;
 use partita_check::{Class, Phase, Verdict};
 use partita_kernel::{Gather, Span};
 use partita_scenario::settings::design::Concern;
-use partita_scenario::{Needs, Run, RunOptions, Scenario};
+use partita_scenario::{Exercises, Needs, Run, RunOptions, Scenario};
 use serde_json::{Value, json};
 
 use partita_explore::origin::{FoundBy, Origin};
@@ -85,6 +85,7 @@ pub(super) fn conduct(
     let mut scenario = control.runner.read(&report.scenario)?;
     let (runs, inconclusive) = report.hunted.insert((0, 0));
 
+    let mut exercises = Exercises::default();
     let mut seed = seeds(control, &goals).start;
     while seed < seeds(control, &goals).end {
         let run = control.runner.counted(|| scenario.run_with(seed, Needs::VERDICT))?;
@@ -92,7 +93,8 @@ pub(super) fn conduct(
 
         let refuted = refuted_goal(&scenario, &run).filter(|&place| place < goals.len());
         if refuted.is_none() && run.verdict != Verdict::Refuted(Class::Crash) {
-            *inconclusive += u64::from(run.verdict != Verdict::Holds);
+            *inconclusive += u64::from(!run.holds_as_far_as_exercised());
+            exercises.merge(run.exercises);
             seed += 1;
             continue;
         }
@@ -108,7 +110,7 @@ pub(super) fn conduct(
         scenario = control.runner.read(&file(control, &goals))?;
     }
 
-    if candidates.is_empty() && 2 * *inconclusive > *runs {
+    if candidates.is_empty() && (2 * *inconclusive > *runs || !exercises.are_complete()) {
         return Err(Obstacle::Undecided);
     }
     if !candidates.is_empty() || goals.iter().any(|goal| !goal.is_liveness()) {

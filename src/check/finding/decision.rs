@@ -9,7 +9,7 @@
 //! | [`AsMeasured`](Decision::AsMeasured) | The checker had nothing to test. | too few operations, or no read that could have seen a write | the checker |
 //! | | An automatic check found a gap in the run. | a fault without an effect, a limit of events or memory, an empty hypothesis | `completeness.rs` |
 //! | [`NoSteadyState`](Decision::NoSteadyState) | The system failed before any fault. | a miss of availability under `before` | this file |
-//! | [`Doubted`](Decision::Doubted) | Something was not exercised. | an empty window, no request after a fault, a heavier load after `duration` | `completeness.rs`, `later_evidence.rs`, `lasting_load.rs` |
+//! | [`Doubted`](Decision::Doubted) | Something was not exercised. | an empty window, no request after a fault, a heavier load after `duration`, a command that never started, a kind of operation without an answer | `completeness.rs`, `later_evidence.rs`, `lasting_load.rs`, `exercises.rs` |
 //! | | A part of the run misses the limit. | the time with load, or the first requests after a deadline | `cuts.rs` |
 //! | | The outcome of some work is open. | a write of unknown fate, a backlog at a limit of the epilogue, an overload that has not shown yet | the checker, `unfinished_work.rs`, `lasting_load.rs` |
 //! | | A failure may not be the design's. | a cache that is still filling, or a test that meets its own old data | `load.rs`, `test_commands.rs` |

@@ -79,6 +79,11 @@ pub enum Reason {
     Overload,
     UnsentLoad,
     ColdCache,
+    UnstartedCommand,
+    SkippedFinalCommand,
+    UnreachedAssertion,
+    IdleTest,
+    UnansweredKind,
 }
 
 /// The way in which a doubt could change a verdict.
@@ -95,6 +100,8 @@ enum Side {
     /// The user or the definition of the check has excluded the items.
     OutsideClaim,
     Undecided,
+    /// The file declares something that the run has not exercised. That is undecided too, but another seed may make up for it.
+    Unexercised,
 }
 
 impl Reason {
@@ -151,6 +158,12 @@ impl Reason {
             Self::Overload => ("overload", Side::Undecided),
             Self::UnsentLoad => ("unsent_load", Side::Undecided),
             Self::ColdCache => ("cold_cache", Side::Undecided),
+
+            Self::UnstartedCommand => ("unstarted_command", Side::Unexercised),
+            Self::SkippedFinalCommand => ("skipped_final_command", Side::Unexercised),
+            Self::UnreachedAssertion => ("unreached_assertion", Side::Unexercised),
+            Self::IdleTest => ("idle_test", Side::Unexercised),
+            Self::UnansweredKind => ("unanswered_kind", Side::Unexercised),
         }
     }
 
@@ -160,7 +173,12 @@ impl Reason {
     }
 
     pub const fn is_undecided(self) -> bool {
-        matches!(self.definition().1, Side::Undecided)
+        matches!(self.definition().1, Side::Undecided | Side::Unexercised)
+    }
+
+    /// Whether a search asks about it for all its seeds together.
+    pub const fn is_unexercised(self) -> bool {
+        matches!(self.definition().1, Side::Unexercised)
     }
 
     /// Returns the way in which undecided items could change a verdict.
@@ -198,7 +216,7 @@ impl Reason {
     }
 
     /// Returns a sentence on how a user can get a decision.
-    pub(super) const fn advice(self) -> Option<&'static str> {
+    pub const fn advice(self) -> Option<&'static str> {
         Some(match self {
             Self::NoSession => "Give the client more `sessions`.",
             Self::Suppressed => "Judge a client whose `arrivals` have a rate.",
@@ -229,6 +247,27 @@ impl Reason {
             }
             Self::NothingAfterFault => {
                 "Start the fault earlier or let the load last longer. To accept this, give the fault `may_miss`."
+            }
+            Self::UnstartedCommand => {
+                "Give it a client with a `custom` operation of its name, lengthen `duration`, or hunt with more `--seeds`. A serial \
+                 driver needs a moment in which no other driver runs. To leave a command out, begin its name with `helper_`."
+            }
+            Self::SkippedFinalCommand => {
+                "A run has one final command, after its faults have healed, and `finally_` also needs each driver to end by itself. \
+                 Keep crashes from the drivers, as `\"crashes\": \"none\"` does in a hunt, or hunt with more `--seeds`. If the command \
+                 is right after any interruption, begin its name with `eventually_`."
+            }
+            Self::UnreachedAssertion => {
+                "Let the load run that code. To accept this, name its message in `{ \"assertions\": { \"may_miss\": [...] } }`, or make \
+                 it an `always_or_unreachable`."
+            }
+            Self::IdleTest => {
+                "Check that it selects some tests, caches no results, and uses the addresses of the services, or the data folder if \
+                 there is no server. To check anything else, use `script`."
+            }
+            Self::UnansweredKind => {
+                "If the system should answer it, repair that, or send more such operations outside the faults. Otherwise remove it \
+                 from `operations`."
             }
             _ => return None,
         })

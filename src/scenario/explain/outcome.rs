@@ -16,6 +16,7 @@ use partita_store::commands::Assertion;
 use serde_json::Value;
 
 use crate::explain::findings::Check;
+use crate::judge::exercises::{Exercises, holds_as_far_as_exercised};
 use crate::judge::test_commands::UNEXPLAINED_FAILURE;
 use crate::model::scenario::Home;
 use crate::observe::coverage::Covered;
@@ -101,6 +102,8 @@ pub struct Run {
     pub expectations: Vec<(Phase, usize)>,
     /// The findings of the checks that an [audit](crate::Scenario::audited) has added.
     pub audit: Vec<Finding>,
+    /// The things on which its checks depend, and whether it has exercised each.
+    pub exercises: Exercises,
     /// Whether the audit was left out, because it did not fit into the memory limit.
     pub lacks_audit: bool,
     /// The events after the run was sealed, which count against the budgets of searches.
@@ -257,6 +260,15 @@ impl Run {
     /// Returns the checks that left out something that could have changed their verdicts.
     pub fn checks_with_decisive_omissions(&self) -> impl Iterator<Item = &Check> {
         self.checks.iter().filter(|check| check.finding.not_judged.iter().any(|part| part.could_change_verdict))
+    }
+
+    /// Whether the run holds, or lacks only things that other seeds may exercise. A search that counts it as a pass has to merge its
+    /// [`exercises`](Self::exercises) with theirs.
+    pub fn holds_as_far_as_exercised(&self) -> bool {
+        self.verdict == Verdict::Holds
+            || self.verdict == Verdict::Inconclusive
+                && !self.exercises.are_complete()
+                && self.checks.iter().all(|check| holds_as_far_as_exercised(&check.finding))
     }
 
     /// Whether a command has failed, although perhaps by its own fault. The run is inconclusive then, and so is a search with it.

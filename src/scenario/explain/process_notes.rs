@@ -7,6 +7,7 @@ use partita_check::{Expectation, Verdict, counted};
 
 use crate::explain::findings::Check;
 use crate::explain::words::names::rounded_instant;
+use crate::judge::exercises::left_to_other_seeds;
 use crate::judge::test_commands::commands_of_load;
 use crate::observe::aftermath::RepeatedTest;
 use crate::observe::evidence::ServiceEvidence;
@@ -23,6 +24,7 @@ pub(crate) fn process_notes(
     notes.extend(late_script_notes(run));
     notes.extend(run.aftermath.tests.iter().filter_map(|test| passed_test_note(run, test)));
     notes.extend(unmet_assertions_note(run));
+    notes.extend(other_commands_note(run));
     notes.extend(services.iter().filter_map(divergence_note));
 
     let has_no_duplicate = checks.iter().any(|it| it.finding.check == "doubled" && it.verdict == Verdict::Holds);
@@ -106,6 +108,20 @@ fn unmet_assertions_note(run: &FinishedRun<'_>) -> Option<String> {
         format!(
             "Not judged, because this run never reached them or never made them true: {}.",
             Text::list(messages, 3)
+        )
+    })
+}
+
+fn other_commands_note(run: &FinishedRun<'_>) -> Option<String> {
+    if !run.scenario.reads_assertions() {
+        return None;
+    }
+
+    let commands = left_to_other_seeds(run);
+    (!commands.is_empty()).then(|| {
+        format!(
+            "Not judged, because this seed has chosen other commands: {}. A hunt runs all.",
+            Text::list(commands, 3)
         )
     })
 }

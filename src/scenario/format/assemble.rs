@@ -17,7 +17,7 @@ use crate::format::network::{LinkChanges, NetworkSpec};
 use crate::format::synonyms::problems_with_synonyms;
 use crate::format::written::{WrittenFile, file};
 use crate::format::{
-    client_timeouts, extends, faults, nemesis, neutral_faults, parameters, points, round_trips, tcp,
+    client_timeouts, extends, faults, nemesis, neutral_faults, parameters, points, round_trips, tcp, template_clients,
 };
 use crate::lint::fencing::check_fences;
 use crate::lint::flow::Flow;
@@ -47,6 +47,14 @@ pub(crate) struct Base {
 impl Scenario {
     /// Reads the scenario with the values written in its file. The sweep, swarm variations and controls are returned unchecked.
     pub(crate) fn read_base(document: &Document, registry: &Registry) -> Result<Base, Problems> {
+        let base = Self::read_as_written(document, registry)?;
+        match template_clients::completed(document, &base.scenario) {
+            Some(completed) => Self::read_as_written(&completed, registry),
+            None => Ok(base),
+        }
+    }
+
+    fn read_as_written(document: &Document, registry: &Registry) -> Result<Base, Problems> {
         let mut problems = problems_with_synonyms(document);
         if let Some(problem) = extends::unresolved(document) {
             problems.add(problem);

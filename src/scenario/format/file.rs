@@ -69,6 +69,8 @@ impl Scenario {
         }
 
         let Some(StoredForm { file, is_failure: true }) = document.stored_form() else { return };
+        self.context.is_kept_failure = true;
+
         let revision = file[REVISION].as_u64().and_then(|revision| u32::try_from(revision).ok());
         if revision != Some(SIMULATION_REVISION) {
             let depends_only_on_partita = is_unedited(file) && !self.may_run_own_code();

@@ -43,6 +43,7 @@ pub(crate) mod synonyms;
 mod table_paths;
 mod tables;
 pub(crate) mod tcp;
+mod template_clients;
 pub(crate) mod trigger;
 pub(crate) mod variants;
 pub(crate) mod vary;

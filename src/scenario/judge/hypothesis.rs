@@ -9,6 +9,7 @@ use crate::judge::agreement::Comparison;
 use crate::judge::assertions::judge_assertions;
 use crate::judge::cuts::judge_in_parts;
 use crate::judge::deadlines::with_silence_at_deadline;
+use crate::judge::exercises::Exercises;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
 use crate::judge::scripts::judge_script;
@@ -32,6 +33,7 @@ pub(crate) struct Judgement {
     pub(crate) expectations: Vec<(Phase, usize)>,
     /// The findings of an audit, which are not among the others.
     pub(crate) audit: Vec<Finding>,
+    pub(crate) exercises: Exercises,
 }
 
 /// Judges every expectation, and then whether the run has tested them.
@@ -43,7 +45,14 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
     let clauses = scenario.hypothesis.clauses();
     let stated = clauses.len() - scenario.context.audit_checks;
 
-    let measured = measure_all(run, services, stated);
+    let mut measured = measure_all(run, services, stated);
+    let mut exercises = Exercises::default();
+    if !scenario.is_probe() {
+        for (clause, own) in clauses.iter().zip(&mut measured).take(stated) {
+            own.iter_mut().for_each(|it| exercises.account_for(run, services, clause, &mut it.finding));
+        }
+    }
+
     let own_failure = own_failure(run, measured.iter().flatten().map(|it| &it.finding));
     let expectations: Vec<_> =
         clauses.iter().zip(&measured).take(stated).map(|(it, own)| (it.phase, own.len())).collect();
@@ -69,7 +78,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
 
     // A run that was stopped has not tested its hypothesis, whatever the checks have seen until then.
     assert!(run.ended_early.is_none() || judged.iter().any(|it| it.finding.verdict != Verdict::Holds));
-    Judgement { judged, expectations, audit }
+    Judgement { judged, expectations, audit, exercises }
 }
 
 /// Decides the finding of an automatic check, which has no clause.
@@ -119,7 +128,7 @@ fn measure(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>], clause: &Cla
         JudgedBy::Stores(comparison) => Comparison::new(run, clause, comparison).judge(clause),
         JudgedBy::Script(name) => judge_script(run, clause, &name.value).into(),
         JudgedBy::Test(_) => judge_test(run, clause).into(),
-        JudgedBy::Assertions => judge_assertions(run, clause).into(),
+        JudgedBy::Assertions { .. } => judge_assertions(run, clause).into(),
         JudgedBy::Exits(limit) => exits::judge_exits(run, clause, limit.value).into(),
         JudgedBy::Observations(judge) => judge_in_parts(run, clause, |load, windows| {
             observations::assess(load, windows, services, clause, &**judge)

@@ -10,6 +10,7 @@ pub(crate) mod completeness;
 mod cuts;
 mod deadlines;
 pub(crate) mod endings;
+pub(crate) mod exercises;
 mod exits;
 pub(crate) mod exports;
 pub(crate) mod final_state;

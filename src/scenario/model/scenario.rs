@@ -145,6 +145,8 @@ pub struct Scenario {
 pub(crate) struct RunContext {
     /// Whether a value of the file was changed from outside.
     pub(crate) is_changed: bool,
+    /// Whether the file is a failure that a search has kept, and so has only the load that the failure needs.
+    pub(crate) is_kept_failure: bool,
     /// A flag that cancels the scenario's runs when it is set.
     pub(crate) cancelled: Option<&'static AtomicBool>,
     /// For each check, the faults that its explanation must not suspect. Checks and faults are indices into the run's

@@ -140,6 +140,7 @@ pub(super) fn assemble(
         ample_settle,
         expectations: explained.expectations,
         audit: explained.audit,
+        exercises: explained.exercises,
         lacks_audit: false,
         epilogue_events,
         backlogs,

@@ -13,6 +13,7 @@ use crate::explain::mistakes::mistakes;
 use crate::explain::notes::notes;
 use crate::explain::process_notes::process_notes;
 use crate::explain::words::time::note_on_slowest;
+use crate::judge::exercises::Exercises;
 use crate::judge::hypothesis::Judgement;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
@@ -24,6 +25,7 @@ pub(super) struct Explained {
     pub(super) checks: Vec<Check>,
     pub(super) expectations: Vec<(Phase, usize)>,
     pub(super) audit: Vec<Finding>,
+    pub(super) exercises: Exercises,
     pub(super) notes: Vec<String>,
     pub(super) mistakes: Vec<String>,
     pub(super) latency_note: Option<String>,
@@ -36,7 +38,7 @@ pub(super) struct Explained {
 pub(super) fn explain_run<'r>(
     run: &'r FinishedRun<'r>,
     services: &[ServiceEvidence<'r>],
-    Judgement { judged, expectations, audit }: Judgement,
+    Judgement { judged, expectations, audit, exercises }: Judgement,
     needs: Needs<'_>,
 ) -> Explained {
     let explainer = Explainer::new(run, &BTreeSet::new());
@@ -45,7 +47,7 @@ pub(super) fn explain_run<'r>(
         explain(run, services, own.as_ref().or(explainer.as_ref()), judged)
     });
     let mut explained =
-        Explained { checks: checks.collect(), expectations, audit, mistakes: mistakes(run), ..Explained::default() };
+        Explained { checks: checks.collect(), expectations, audit, exercises, mistakes: mistakes(run), ..Explained::default() };
 
     if needs.explanations {
         let checks = &explained.checks;

@@ -43,6 +43,19 @@ impl CommandKind {
         !matches!(self, Self::First | Self::Eventually | Self::Finally)
     }
 
+    pub const fn is_driver(self) -> bool {
+        matches!(self, Self::ParallelDriver | Self::SerialDriver | Self::SingletonDriver)
+    }
+
+    /// Whether a run with a command of this kind cannot have a further command of the other kind.
+    pub const fn excludes_from_run(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::First, Self::First) | (Self::Eventually | Self::Finally, Self::Eventually | Self::Finally) => true,
+            (Self::SingletonDriver, rival) | (rival, Self::SingletonDriver) => rival.is_driver(),
+            _ => false,
+        }
+    }
+
     pub const fn may_overlap_with(self, other: Self) -> bool {
         matches!(
             (self, other),

@@ -4,15 +4,45 @@ use std::ops::ControlFlow::Continue;
 
 use partita_kernel::Span;
 use partita_store::commands::CommandKind;
+use serde_json::{Value, json};
 
 use super::guide::{Flow, Guide};
 use super::state::Caller;
+use crate::model::scenario::{ClientSpec, Scenario};
 
 /// A tour runs this many commands at once, if they may overlap.
 const MOST_OVERLAPPING: usize = 3;
 
 /// The assumed length of a command that has never passed.
 const UNKNOWN_LENGTH: Span = Span::from_secs(5);
+
+/// If a template has singletons and other drivers, one seed in this many runs a singleton.
+const SINGLETON_ONE_IN: u64 = 3;
+
+/// Silences either the clients of singletons or those of other drivers, because a run has only one of the two. Otherwise the others
+/// would always come first.
+pub(super) fn choose_drivers(base: &Scenario, seed: u64, clients: &mut Value) {
+    let has_drivers = |client: &&ClientSpec| base.commands_of(client).iter().any(|kind| kind.is_driver());
+    let (singletons, others): (Vec<_>, Vec<_>) = base
+        .clients
+        .iter()
+        .filter(has_drivers)
+        .partition(|client| base.commands_of(client).iter().all(|&kind| kind == CommandKind::SingletonDriver));
+
+    // The availability of the drivers needs their load.
+    let judges_load = base.hypothesis.clauses().iter().any(|clause| clause.what.depends_on_load);
+    if singletons.is_empty() || others.is_empty() || judges_load {
+        return;
+    }
+
+    for client in if seed % SINGLETON_ONE_IN == 1 { others } else { singletons } {
+        let written = &mut clients[&client.name];
+        *written = json!({ "calls": written["calls"], "operations": { "script": [] } });
+        if base.zones.len() > 1 {
+            written["zone"] = json!(base.zones[client.zone.0 as usize]);
+        }
+    }
+}
 
 impl Caller {
     pub(super) fn has_only_singletons(&self) -> bool {

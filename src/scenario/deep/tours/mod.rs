@@ -88,6 +88,7 @@ pub(super) fn plan(draft: &mut Draft<'_>, seed: u64) -> TourPlan {
         // The tour starts their operations, so the estimate of memory must not count those of the file.
         clients[&client.name]["arrivals"] = json!({ "poisson": "1/s" });
     }
+    commands::choose_drivers(base, seed, &mut clients);
     draft.set_load(clients, base.duration);
 
     let expectations = base.written_expectations().into_iter();
