@@ -157,7 +157,10 @@ fn only_an_eventually_command_follows_a_driver_that_was_killed() {
     workspace
         .shell_script("work/tests/serial_driver_loop", "sleep 9999")
         .shell_script("work/tests/finally_sum", "exit 1");
-    workspace.scenario(&scenario).explanations(0);
+    assert_has(
+        &workspace.scenario(&scenario).explanations(3),
+        &["skipped because tests/serial_driver_loop did not end"],
+    );
 
     workspace.shell_script("work/tests/eventually_up", "echo still down; exit 1");
     assert_has(&workspace.explanations(1), &["tests/eventually_up of work-0 exited with code 1", "| still down"]);
@@ -229,4 +232,38 @@ fn a_hunt_runs_the_singleton_and_the_other_drivers_under_different_seeds() {
 
     workspace.shell_script("work/tests/singleton_driver_all", &check("the suite passes", true));
     assert_eq!(hunted(&workspace, "0..3", 0)["inconclusive"], 0);
+}
+
+#[test]
+fn a_final_command_has_to_run_under_some_seed() {
+    let (workspace, calm) = template(&["parallel_driver"]);
+    let crash = json!([{ "crash": { "where": ["work-0"], "at": "1200ms", "for": "500ms" } }]);
+    let crashing = merged(calm.clone(), json!({ "faults": crash }));
+    workspace.shell_script("work/tests/parallel_driver_write", "sleep 0.8");
+    workspace.shell_script("work/tests/finally_audit", &check("the books balance", false));
+
+    let expected = ["tests/finally_audit", "tests/parallel_driver_write died with its machine", "`eventually_`"];
+    assert_has(&workspace.scenario(&crashing).explanations(3), &expected);
+    workspace.scenario(&calm).explanations(1);
+
+    workspace.shell_script("work/tests/finally_audit", &check("the books balance", true)).explanations(0);
+    workspace.scenario(&merged(calm, json!({ "services": { "work": { "process": { "crashes": "none" } } } })));
+    hunted(&workspace, "0..2", 0);
+    workspace.shell_script("work/tests/parallel_driver_write", "sleep 9999");
+    assert_eq!(hunted(&workspace, "0..2", 3)["unexercised"][0]["reason"], "skipped_final_command");
+
+    // Another final command is enough for one run, but not for a hunt.
+    workspace.shell_script("work/tests/eventually_up", "true").scenario(&crashing).explanations(0);
+    assert_has(&workspace.run("hunt test.json --seeds 0..2", 3)[0], &["tests/finally_audit"]);
+    std::fs::remove_file(workspace.path("programs/work/tests/finally_audit")).unwrap();
+    hunted(&workspace, "0..2", 0);
+}
+
+#[test]
+fn a_killed_anytime_command_does_not_rule_out_finally() {
+    let (workspace, scenario) = template(&["parallel_driver"]);
+    workspace.shell_script("work/tests/parallel_driver_write", "true");
+    workspace.shell_script("work/tests/anytime_watch", "sleep 9999");
+    workspace.shell_script("work/tests/finally_audit", &check("the books balance", false));
+    workspace.scenario(&scenario).explanations(1);
 }

@@ -23,18 +23,21 @@ const LISTED: usize = 3;
 enum Declared {
     /// A command of a test template that runs in the boot or under load.
     Command { service: String, name: String },
+    /// An `eventually_` or `finally_` command.
+    FinalCommand { service: String, name: String },
 }
 
 impl Declared {
     const fn reason(&self) -> Reason {
         match self {
             Self::Command { .. } => Reason::UnstartedCommand,
+            Self::FinalCommand { .. } => Reason::SkippedFinalCommand,
         }
     }
 
     fn words(&self) -> Text {
         match self {
-            Self::Command { service, name } => {
+            Self::Command { service, name } | Self::FinalCommand { service, name } => {
                 text!("the command tests/{} of {}", Text::prose(name), Text::service(service))
             }
         }

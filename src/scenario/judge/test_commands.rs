@@ -50,7 +50,8 @@ pub(super) fn own_failure<'f>(
     Some(Doubt::new(Direction::Acquit, says.then(test.explanation.clone())))
 }
 
-fn obstacle(run: &FinishedRun<'_>) -> Text {
+/// Returns the reason why no command has run after the faults.
+pub(super) fn obstacle(run: &FinishedRun<'_>) -> Text {
     if run.ended_early.is_some() || run.aftermath.ended_early.is_some() {
         text!("the run had ended early")
     } else if run.healed_at().is_none() {

@@ -43,6 +43,10 @@ impl CommandKind {
         !matches!(self, Self::First | Self::Eventually | Self::Finally)
     }
 
+    pub const fn is_final(self) -> bool {
+        matches!(self, Self::Eventually | Self::Finally)
+    }
+
     pub const fn is_driver(self) -> bool {
         matches!(self, Self::ParallelDriver | Self::SerialDriver | Self::SingletonDriver)
     }
@@ -100,6 +104,12 @@ impl CommandRun {
 
     pub fn has_passed(&self) -> bool {
         self.result == CommandResult::Passed
+    }
+
+    /// Whether no `finally_` command may follow. That may assume that all work was done, and an `anytime_` command only watches.
+    pub fn rules_out_finally(&self) -> bool {
+        self.kind() != CommandKind::Anytime
+            && matches!(self.result, CommandResult::Interrupted | CommandResult::Overdue)
     }
 
     /// Returns the predicate of a sentence about its end.

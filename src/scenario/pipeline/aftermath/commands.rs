@@ -2,7 +2,7 @@
 
 use partita_host::NodeId;
 use partita_kernel::{Span, stable_hash};
-use partita_store::commands::{CommandKind, CommandResult, CommandRun, LEAST_PATIENCE};
+use partita_store::commands::{CommandKind, CommandRun, LEAST_PATIENCE};
 
 use super::Continuation;
 use crate::observe::aftermath::RepeatedTest;
@@ -148,9 +148,7 @@ impl Continuation<'_> {
             self.advance_to(end_of_watch.max(self.simulation.now()));
         }
 
-        // A `finally_` command may assume that each driver has done all its work.
-        let is_cut_short = |it: &CommandRun| matches!(it.result, CommandResult::Interrupted | CommandResult::Overdue);
-        let allows_finally = !earlier.iter().any(is_cut_short);
+        let allows_finally = !earlier.iter().any(CommandRun::rules_out_finally);
         let mut candidates = Vec::new();
         for (service, external) in scenario.external_services() {
             for name in external.commands() {
