@@ -126,6 +126,7 @@ impl Assertions {
 
         let assertion = self.by_message.entry(message).or_default();
         assertion.is_reached |= report.hit;
+        assertion.is_always |= report.assert_type == AssertType::Always && report.must_hit;
         assertion.is_goal |= report.must_hit;
         assertion.is_met |= report.hit && (report.condition || report.assert_type != AssertType::Sometimes);
         if report.is_violation() && assertion.violation.is_none() {

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use partita_host::NodeId;
 use partita_kernel::{Span, Time, stable_hash};
 use partita_store::LoggedLine;
+pub(crate) use partita_store::commands::shortened;
 
 /// A log drops its oldest lines beyond this size.
 const MOST_BYTES: usize = 16 << 20;
@@ -14,9 +15,8 @@ const MOST_BYTES: usize = 16 << 20;
 /// The memory of a line besides its text.
 const LINE_BYTES: usize = 64;
 
-/// A message quotes this many lines, and this many characters of each.
+/// A message quotes this many lines.
 const QUOTED_LINES: usize = 10;
-const QUOTED_CHARACTERS: usize = 300;
 
 /// The cause of an exit is looked for in this many lines.
 const LONGEST_STACK_TRACE: usize = 50;
@@ -96,13 +96,6 @@ fn without_colours(text: &str) -> String {
         }
     }
     plain
-}
-
-pub(crate) fn shortened(line: &str) -> String {
-    match line.char_indices().nth(QUOTED_CHARACTERS) {
-        Some((end, _)) => format!("{}...", &line[..end]),
-        None => line.to_owned(),
-    }
 }
 
 /// Returns the last of some lines that states an error, such as `KeyError: 3`, or else the last that mentions one. The frames of a

@@ -267,3 +267,57 @@ fn a_killed_anytime_command_does_not_rule_out_finally() {
     workspace.shell_script("work/tests/finally_audit", &check("the books balance", false));
     workspace.scenario(&scenario).explanations(1);
 }
+
+/// Returns a command that declares an `always` without reaching it, as the catalogue of an SDK does.
+fn declaration(message: &str) -> String {
+    check(message, false).replace(r#""hit":true"#, r#""hit":false"#)
+}
+
+fn accepting(scenario: &Value, may_miss: Value) -> Value {
+    merged(scenario.clone(), json!({ "hypothesis": { "always": [{ "assertions": { "may_miss": may_miss } }] } }))
+}
+
+#[test]
+fn an_always_has_to_be_reached_unless_it_may_be_missed() {
+    let (workspace, scenario) = template(&["parallel_driver"]);
+    let driver = "work/tests/parallel_driver_write";
+    workspace.shell_script(driver, &declaration("the books balance")).scenario(&scenario);
+    assert_has(&workspace.explanations(3), &["\"the books balance\", which no process reached", "may_miss"]);
+    assert_eq!(hunted(&workspace, "0..2", 3)["unexercised"][0]["reason"], "unreached_assertion");
+
+    workspace.scenario(&accepting(&scenario, json!(["the books"]))).explanations(3);
+    workspace.scenario(&accepting(&scenario, json!(["the books balance"]))).explanations(0);
+    hunted(&workspace, "0..2", 0);
+    workspace.shell_script(driver, &check("the books balance", false)).explanations(1);
+
+    let long = "x".repeat(400);
+    workspace
+        .shell_script(driver, &declaration(&long))
+        .scenario(&accepting(&scenario, json!([long])))
+        .explanations(0);
+
+    let or_unreachable = declaration("the books balance").replace(r#""must_hit":true"#, r#""must_hit":false"#);
+    workspace.shell_script(driver, &or_unreachable).scenario(&scenario).explanations(0);
+}
+
+#[test]
+fn one_seed_of_a_hunt_is_enough_to_reach_an_always() {
+    let (workspace, scenario) = template(&["parallel_driver"]);
+    workspace.shell_script("work/tests/parallel_driver_write", &declaration("the backup is whole"));
+
+    // Only one seed in three runs the singleton.
+    workspace.shell_script("work/tests/singleton_driver_restore", &check("the backup is whole", true));
+    let lacking = hunted(workspace.scenario(&scenario), "0..1", 3)["unexercised"].to_string();
+    assert_has(&lacking, &["the backup is whole"]);
+    assert_eq!(hunted(&workspace, "0..3", 0)["unexercised"], json!([]));
+}
+
+#[test]
+fn may_miss_is_a_list_of_messages() {
+    let (workspace, scenario) = template(&[]);
+    let cases =
+        [(json!(true), "expected a list"), (json!([7]), "expected a string"), (json!([" "]), "whole message")];
+    for (may_miss, expected) in cases {
+        assert_has(&workspace.scenario(&accepting(&scenario, may_miss)).run("run test.json", 2)[1], &[expected]);
+    }
+}

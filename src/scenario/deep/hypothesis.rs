@@ -28,7 +28,7 @@ pub(super) fn is_about_values(clause: &Clause) -> bool {
         JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) => {
             matches!(it, Expectation::Age { .. } | Expectation::TVisibility { .. }) || !it.is_of_load()
         }
-        JudgedBy::Stores(_) | JudgedBy::Script(_) | JudgedBy::Test(_) | JudgedBy::Assertions => true,
+        JudgedBy::Stores(_) | JudgedBy::Script(_) | JudgedBy::Test(_) | JudgedBy::Assertions { .. } => true,
         JudgedBy::Callers(_) | JudgedBy::Observations(_) | JudgedBy::Exits(_) => false,
     }
 }

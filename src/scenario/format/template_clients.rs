@@ -52,7 +52,7 @@ fn would_be_distorted(scenario: &Scenario, clause: &Clause, service: usize) -> b
             subject.is_none() && !scenario.called().contains(&service)
         }
         JudgedBy::Stores(_) | JudgedBy::Script(_) | JudgedBy::Exits(_) | JudgedBy::Test(_) => false,
-        JudgedBy::Assertions => false,
+        JudgedBy::Assertions { .. } => false,
     }
 }
 

@@ -3,6 +3,7 @@
 //! A check that holds lists the things on which it depends, and whether its run has exercised each. A single run is inconclusive if it
 //! lacks one. A search merges the lists of its seeds, and is inconclusive only if none of them has exercised it.
 
+mod assertions;
 mod commands;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,6 +26,8 @@ enum Declared {
     Command { service: String, name: String },
     /// An `eventually_` or `finally_` command.
     FinalCommand { service: String, name: String },
+    /// An `always` of an SDK, by its message.
+    Assertion(String),
 }
 
 impl Declared {
@@ -32,6 +35,7 @@ impl Declared {
         match self {
             Self::Command { .. } => Reason::UnstartedCommand,
             Self::FinalCommand { .. } => Reason::SkippedFinalCommand,
+            Self::Assertion(_) => Reason::UnreachedAssertion,
         }
     }
 
@@ -40,6 +44,7 @@ impl Declared {
             Self::Command { service, name } | Self::FinalCommand { service, name } => {
                 text!("the command tests/{} of {}", Text::prose(name), Text::service(service))
             }
+            Self::Assertion(message) => text!("the assertion {}", Text::prose(format!("\"{message}\""))),
         }
     }
 }
@@ -68,7 +73,9 @@ impl Exercises {
         }
 
         let declared = match &clause.what.judged_by {
-            JudgedBy::Assertions => commands::of_templates(run),
+            JudgedBy::Assertions { may_miss } => {
+                commands::of_templates(run).into_iter().chain(assertions::of_processes(run, may_miss)).collect()
+            }
             _ => Vec::new(),
         };
 

@@ -194,7 +194,10 @@ pub(crate) enum JudgedBy {
     /// The exit codes of the command of this name, before and after the faults.
     Test(Spanned<String>),
     /// The assertions that real processes report, and the exit codes of their test templates.
-    Assertions,
+    Assertions {
+        /// The messages of the `always` assertions that need not be reached.
+        may_miss: Vec<String>,
+    },
 }
 
 /// An expectation that compares stores.
@@ -283,7 +286,7 @@ impl JudgedBy {
             Self::EachService(expectation) => reads_epilogue(expectation),
             // The observations include the figure `lost_writes`.
             Self::Stores(_) | Self::Observations(_) | Self::AgainstStore(..) => true,
-            Self::Script(_) | Self::Test(_) | Self::Assertions => true,
+            Self::Script(_) | Self::Test(_) | Self::Assertions { .. } => true,
             Self::Exits(_) => false,
             Self::Callers(expectation) => {
                 matches!(
@@ -300,7 +303,7 @@ impl fmt::Debug for JudgedBy {
         match self {
             Self::EachService(it) | Self::AgainstStore(it, _) | Self::Callers(it) => it.fmt(f),
             Self::Script(name) | Self::Test(name) => name.fmt(f),
-            Self::Assertions => f.write_str("assertions"),
+            Self::Assertions { .. } => f.write_str("assertions"),
             Self::Exits(limit) => write!(f, "at most {} exits", limit.value),
             Self::Stores(comparison) => comparison.fmt(f),
             Self::Observations(judge) => f.write_str(&judge.expected()),

@@ -53,7 +53,7 @@ impl Clause {
         match &self.what.judged_by {
             JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) | JudgedBy::Callers(it) => Some(it),
             JudgedBy::Observations(_) | JudgedBy::Stores(_) => None,
-            JudgedBy::Script(_) | JudgedBy::Exits(_) | JudgedBy::Test(_) | JudgedBy::Assertions => None,
+            JudgedBy::Script(_) | JudgedBy::Exits(_) | JudgedBy::Test(_) | JudgedBy::Assertions { .. } => None,
         }
     }
 

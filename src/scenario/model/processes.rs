@@ -30,7 +30,7 @@ impl Scenario {
     }
 
     pub(crate) fn reads_assertions(&self) -> bool {
-        self.hypothesis.clauses().iter().any(|clause| matches!(clause.what.judged_by, JudgedBy::Assertions))
+        self.hypothesis.clauses().iter().any(|clause| matches!(clause.what.judged_by, JudgedBy::Assertions { .. }))
     }
 
     /// Returns the service and the command of an expectation `test_passes`.

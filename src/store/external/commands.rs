@@ -129,10 +129,23 @@ pub fn patience_with(name: &str, runs: &[CommandRun]) -> Span {
     first_pass.map_or(LONGEST_COMMAND, |run| run.length.times(10).max(LEAST_PATIENCE))
 }
 
+/// The largest number of characters that a report quotes of one line.
+const QUOTED_CHARACTERS: usize = 300;
+
+/// Returns a line or the message of an assertion as a run keeps it. Shortening it again changes nothing.
+pub fn shortened(line: &str) -> String {
+    match line.char_indices().nth(QUOTED_CHARACTERS) {
+        Some((end, _)) => format!("{}...", &line[..end]),
+        None => line.to_owned(),
+    }
+}
+
 /// The reports on all assertions with one message.
 #[derive(Clone, Debug, Default)]
 pub struct Assertion {
     pub is_reached: bool,
+    /// Whether it is an `always`, and no `always_or_unreachable`. It checks nothing until it is reached.
+    pub is_always: bool,
     /// Whether a test that is thorough enough has to reach it, and for `sometimes` with a true condition.
     pub is_goal: bool,
     pub is_met: bool,

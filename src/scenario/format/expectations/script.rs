@@ -6,7 +6,7 @@ use crate::model::descriptor::{
     Descriptor, JudgedBy, LoadEffect, NeededEvidence, PerEndpoint, RestsOn, Scope, WorkEffect,
 };
 use crate::model::registry::Registry;
-use crate::reader::input::{self, count, object, text};
+use crate::reader::input::{self, count, list, object, text};
 
 const SCRIPT: &str = "script";
 const EXITS: &str = "exits";
@@ -28,6 +28,13 @@ fn of_processes(name: &str, judged_by: JudgedBy) -> Descriptor {
         needs: NeededEvidence::default(),
         judged_by,
     }
+}
+
+fn message(text: String) -> Result<String, String> {
+    if text.trim().is_empty() {
+        return Err("write the whole message of an assertion, such as \"the books balance\"".to_owned());
+    }
+    Ok(text)
 }
 
 #[doc(hidden)]
@@ -56,16 +63,20 @@ impl Registry {
         });
         let test_doc = "The name of a command in the folder `tests` of the program in `of`. It has to pass again after the faults.";
 
-        let assertions = Descriptor {
+        let may_miss = object(|fields| {
+            let doc = "The messages of the `always` assertions that need not be reached. Any other one is a doubt until it is.";
+            fields.maybe("may_miss", doc, list(text().try_map(message)))
+        });
+        let assertions = may_miss.map(|may_miss| Descriptor {
             scope: Scope::AllClients,
             traits: Finality::Irrevocable.into(),
-            ..of_processes(ASSERTIONS, JudgedBy::Assertions)
-        };
+            ..of_processes(ASSERTIONS, JudgedBy::Assertions { may_miss: may_miss.unwrap_or_default() })
+        });
         let assertions_doc = "No assertion of an SDK of Antithesis fails, and no command of a test template.";
 
         self.with_described(input::kind(SCRIPT, script_doc, script))
             .with_described(input::kind(EXITS, exits_doc, exits))
             .with_described(input::kind(TEST_PASSES, test_doc, test))
-            .with_described(input::bare(ASSERTIONS, assertions_doc, assertions))
+            .with_described(input::kind(ASSERTIONS, assertions_doc, assertions))
     }
 }

@@ -111,7 +111,9 @@ fn rules_out(scenario: &Scenario, store: usize, needed: Promise) -> bool {
 fn concern(written: &Value, clause: &Clause) -> Concern {
     let expectation = match &clause.what.judged_by {
         JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) | JudgedBy::Callers(it) => it,
-        JudgedBy::Stores(_) | JudgedBy::Script(_) | JudgedBy::Test(_) | JudgedBy::Assertions => return Concern::Data,
+        JudgedBy::Stores(_) | JudgedBy::Script(_) | JudgedBy::Test(_) | JudgedBy::Assertions { .. } => {
+            return Concern::Data;
+        }
         JudgedBy::Exits(_) => return Concern::Figure,
         JudgedBy::Observations(_) => return concern_of_observations(written, clause),
     };
