@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use partita_host::{NodeId, NotDone, Reply, Request, RequestId, Value};
 use partita_kernel::{Time, stable_hash};
-use partita_store::commands::{CommandKind, CommandResult, CommandRun, patience_with};
+use partita_store::commands::{CommandKind, CommandResult, CommandRun, Contact, patience_with};
 use partita_tracer::protocol::{Exit, Input, JobId, SocketUse};
 
 use crate::lock;
@@ -72,6 +72,7 @@ pub(crate) struct RunningCommand {
     request: Option<RequestId>,
     is_killed: bool,
     has_called_server: bool,
+    has_used_file: bool,
     excerpt: Excerpt,
 }
 
@@ -151,6 +152,7 @@ impl Machine {
             request,
             is_killed: false,
             has_called_server: false,
+            has_used_file: false,
             excerpt: Excerpt::default(),
         });
     }
@@ -186,6 +188,12 @@ impl Machine {
         }
     }
 
+    pub(crate) fn note_file_use(&self, job: JobId) {
+        if let Some(command) = lock(&self.shared.commands).find(self.replica.node, job) {
+            command.has_used_file = true;
+        }
+    }
+
     /// Records the end of a command, which has no exit if its machine has crashed. Returns the answer to its operation.
     pub(crate) fn end_command(&mut self, job: JobId, exit: Option<&Exit>) -> Option<Event> {
         let node = self.replica.node;
@@ -203,6 +211,12 @@ impl Machine {
 
         // A system without any server, such as an embedded database, can only be tested through its files.
         let has_servers = self.has_served || self.sockets.stack.names.services.len() > 1;
+        let contact = match has_servers {
+            true if !command.has_called_server => Contact::NoServer,
+            false if !command.has_called_server && !command.has_used_file => Contact::NoFile,
+            _ => Contact::Made,
+        };
+
         let run = CommandRun {
             node,
             name: command.name,
@@ -210,7 +224,7 @@ impl Machine {
             ended: if self.sites.is_none() { Time::ZERO } else { self.host_time(now) },
             length: now.since(command.started),
             output: command.excerpt.quote(),
-            has_ignored_servers: has_servers && !command.has_called_server,
+            contact,
             result,
         };
 

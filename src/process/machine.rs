@@ -304,6 +304,9 @@ impl Machine {
         for (job, socket_use) in std::mem::take(&mut self.slice.socket_uses) {
             self.note_socket_use(job, socket_use);
         }
+        for job in std::mem::take(&mut self.slice.disk_users) {
+            self.note_file_use(job);
+        }
         if !self.slice.outputs.is_empty() {
             self.checksum = stable_hash(&(self.checksum, &self.slice.outputs));
         }

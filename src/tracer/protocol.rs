@@ -133,6 +133,8 @@ pub struct Slice {
     pub host_files: Vec<(String, u64)>,
     /// They are no outputs, because they take no effect.
     pub socket_uses: BTreeSet<(JobId, SocketUse)>,
+    /// The jobs that have opened or looked up a file in the data folder.
+    pub disk_users: BTreeSet<JobId>,
     /// The system calls and the readings of clocks that its processes have made in it.
     pub calls: u64,
     /// Whether the machine has to run when its wall clock steps.

@@ -148,6 +148,31 @@ fn a_pass_counts_only_if_the_test_has_called_a_service() {
 }
 
 #[test]
+fn without_servers_a_pass_counts_only_if_the_test_has_used_a_file_of_the_data_folder() {
+    let cases = [
+        ("echo no tests ran", 3),
+        ("ls; cat /etc/hostname; echo 1 > /tmp/scratch", 3),
+        ("python3 -c pass", 3),
+        ("cat books", 0),
+        ("[ -s books ]", 0),
+        ("echo 1 > new", 0),
+    ];
+    for (body, code) in cases {
+        let (workspace, scenario) = lone_test(body);
+        workspace.shell_script("ci/run", "echo 1 > books; exec sleep infinity").shell_script("ci/ready", "sleep 1");
+        let said = workspace.scenario(&scenario).explanations(code);
+        assert_eq!(said.contains("no file in the data folder"), code == 3, "{body}: {said}");
+    }
+
+    let (workspace, scenario) = lone_test("echo no tests ran");
+    assert_has(&workspace.scenario(&scenario).run("run test.json", 3)[0], &["| no tests ran"]);
+    assert_has(
+        &workspace.run("hunt test.json --seeds 0..2", 3)[0],
+        &["left something untested", "selects some tests"],
+    );
+}
+
+#[test]
 fn the_short_report_has_the_whole_quotation_of_a_long_output() {
     let (workspace, scenario) = lone_test("echo OSError: read-only; seq 20; exit 1");
     let [report, _] = workspace.scenario(&scenario).run("run test.json", 3);
@@ -171,7 +196,7 @@ fn data_that_an_interrupted_test_has_left_behind_blames_no_system_and_passes_no_
 
 #[test]
 fn commands_do_not_overlap_and_outlive_their_timeouts() {
-    let (workspace, scenario) = lone_test("sleep 1.2");
+    let (workspace, scenario) = lone_test("echo > data; sleep 1.2");
     let changes = merged(load("smo", json!({ "constant": "2/s" })), json!({ "faults": [] }));
     let scenario = merged(scenario, changes);
 
@@ -215,7 +240,7 @@ fn a_command_that_is_missing_or_cannot_start_is_an_error_in_the_file() {
 fn scripts_get_the_variables_of_their_file_and_may_have_an_interpreter_among_the_programs() {
     let (workspace, scenario) = lone_test("");
     std::fs::copy("/bin/sh", workspace.path("programs/shell")).unwrap();
-    workspace.script("ci/tests/smoke", "#!/partita/programs/shell\n[ \"$URL\" = 'redis://ci-0/0' ]");
+    workspace.script("ci/tests/smoke", "#!/partita/programs/shell\necho > data; [ \"$URL\" = 'redis://ci-0/0' ]");
     workspace.scenario(&scenario);
 
     let save = |bytes: &[u8]| std::fs::write(workspace.path("programs/ci/.env"), bytes).unwrap();

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use partita_check::finding::Text;
 use partita_check::{Expectation, Verdict, counted};
+use partita_store::commands::Contact;
 
 use crate::explain::findings::Check;
 use crate::explain::words::names::rounded_instant;
@@ -23,6 +24,7 @@ pub(crate) fn process_notes(
     let mut notes = exit_notes(run);
     notes.extend(late_script_notes(run));
     notes.extend(run.aftermath.tests.iter().filter_map(|test| passed_test_note(run, test)));
+    notes.extend(run.aftermath.tests.iter().filter_map(idle_test_note));
     notes.extend(unmet_assertions_note(run));
     notes.extend(other_commands_note(run));
     notes.extend(services.iter().filter_map(divergence_note));
@@ -99,6 +101,12 @@ fn passed_test_note(run: &FinishedRun<'_>, test: &RepeatedTest) -> Option<String
         counted(of_load.len(), "command"),
         test.service
     ))
+}
+
+/// Quotes a test that has passed without using the system, because its output usually says why.
+fn idle_test_note(test: &RepeatedTest) -> Option<String> {
+    let last = test.tries.last().filter(|last| last.has_passed() && last.contact != Contact::Made)?;
+    Some(format!("The test \"{}\" passed without using the system. {}", test.name, last.output))
 }
 
 fn unmet_assertions_note(run: &FinishedRun<'_>) -> Option<String> {

@@ -5,6 +5,7 @@
 
 mod assertions;
 mod commands;
+mod contact;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,6 +29,8 @@ enum Declared {
     FinalCommand { service: String, name: String },
     /// An `always` of an SDK, by its message.
     Assertion(String),
+    /// The use of the system by the command of `test_passes`.
+    Contact { service: String, test: String },
 }
 
 impl Declared {
@@ -36,6 +39,7 @@ impl Declared {
             Self::Command { .. } => Reason::UnstartedCommand,
             Self::FinalCommand { .. } => Reason::SkippedFinalCommand,
             Self::Assertion(_) => Reason::UnreachedAssertion,
+            Self::Contact { .. } => Reason::IdleTest,
         }
     }
 
@@ -43,6 +47,9 @@ impl Declared {
         match self {
             Self::Command { service, name } | Self::FinalCommand { service, name } => {
                 text!("the command tests/{} of {}", Text::prose(name), Text::service(service))
+            }
+            Self::Contact { service, test } => {
+                text!("the use of the system by tests/{} of {}", Text::prose(test), Text::service(service))
             }
             Self::Assertion(message) => text!("the assertion {}", Text::prose(format!("\"{message}\""))),
         }
@@ -76,6 +83,7 @@ impl Exercises {
             JudgedBy::Assertions { may_miss } => {
                 commands::of_templates(run).into_iter().chain(assertions::of_processes(run, may_miss)).collect()
             }
+            JudgedBy::Test(_) => Vec::from_iter(contact::of_test(run, clause)),
             _ => Vec::new(),
         };
 

@@ -27,7 +27,6 @@ pub(crate) fn judge_test(run: &FinishedRun<'_>, clause: &Clause) -> Finding {
             "it did not run",
             text!("The test {} did not run again, because {}.", &quoted, obstacle(run)),
         ),
-        Some((_, last)) if last.has_passed() && last.has_ignored_servers => without_contact(last, &quoted),
         Some((test, last)) if last.has_passed() => passed(run, test, last, &quoted),
         Some((test, last)) => failed(run, test, last, &quoted),
     };
@@ -65,16 +64,6 @@ pub(super) fn obstacle(run: &FinishedRun<'_>) -> Text {
 pub(crate) fn commands_of_load<'r>(run: &'r FinishedRun<'_>, test: &RepeatedTest) -> Vec<&'r CommandRun> {
     let is_own = |node: NodeId| run.homes[node.0 as usize].service.as_ref() == Some(&test.service);
     run.aftermath.commands.iter().filter(|it| !it.is_of_boot && is_own(it.node)).collect()
-}
-
-fn without_contact(last: &CommandRun, name: &Text) -> Finding {
-    let says = text!(
-        "The test {} passed after the faults, but it neither connected nor sent anything to a service. Check that it selects some \
-         tests, caches no results, and uses the addresses of the services. To check only files, use \"script\". {}",
-        name,
-        Text::prose(&last.output)
-    );
-    Finding::inconclusive("it passed without calling any service", says)
 }
 
 fn passed(run: &FinishedRun<'_>, test: &RepeatedTest, last: &CommandRun, name: &Text) -> Finding {

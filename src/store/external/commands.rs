@@ -78,10 +78,19 @@ pub struct CommandRun {
     pub ended: Time,
     pub length: Span,
     pub result: CommandResult,
-    /// Whether the system has servers, and it has neither connected nor sent a datagram to any of them.
-    pub has_ignored_servers: bool,
+    pub contact: Contact,
     /// A sentence that quotes its output.
     pub output: String,
+}
+
+/// Whether a command has used the system.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Contact {
+    Made,
+    /// The system has servers, and it has neither connected nor sent a datagram to any of them.
+    NoServer,
+    /// The system has no server, and it has neither opened nor looked up a file in the data folder.
+    NoFile,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -80,6 +80,7 @@ impl Machine {
             return self.replace_proc_file(call, &opened, result, path, flags);
         }
 
+        self.note_use_of_file(call, opened.metadata.st_dev, opened.metadata.st_mode);
         if is_writable && self.is_on_disk(&opened) {
             self.disk.track(opened.metadata.st_ino, Path::new(&path_of(&opened.copy)))?;
         }

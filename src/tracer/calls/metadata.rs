@@ -14,6 +14,7 @@ use syscalls::Sysno;
 use super::call::{Call, Outcome, SUCCESS};
 use crate::failure::{Result, Unsupported, refuse};
 use crate::machine::Machine;
+use crate::protocol::JobId;
 use crate::sandbox::root::DISK_MEBIBYTES;
 use crate::sys::abi::{Stat, StatFs, TimeValue};
 use crate::sys::path_of;
@@ -54,6 +55,8 @@ pub struct FileIdentities {
     states_of_host: BTreeSet<u64>,
     /// The new ones among those, each with its path.
     pub news_of_host: Vec<(String, u64)>,
+    /// The jobs that have opened or looked up a file in the data folder in this slice.
+    pub disk_users: BTreeSet<JobId>,
 }
 
 impl FileIdentities {
@@ -68,6 +71,7 @@ impl FileIdentities {
             times: BTreeMap::new(),
             states_of_host: BTreeSet::new(),
             news_of_host: Vec::new(),
+            disk_users: BTreeSet::new(),
         })
     }
 
@@ -170,6 +174,8 @@ impl Machine {
 
         let address = call.arguments[if call.number == Sysno::newfstatat { 2 } else { 1 }];
         let mut file: Stat = call.tracee.read_value(address)?;
+        self.note_use_of_file(call, file.device, file.mode);
+
         let times = if self.sandbox.owns(file.device) {
             self.files.times.get(&[file.device, file.inode]).copied()
         } else {
@@ -190,6 +196,14 @@ impl Machine {
         }
         call.tracee.write_value(address, &file)?;
         Ok(SUCCESS)
+    }
+
+    /// Folders do not count, because every shell and interpreter looks at the one in which it starts.
+    pub(super) fn note_use_of_file(&mut self, call: &Call, device: u64, mode: u32) {
+        if device == self.sandbox.device && mode & libc::S_IFMT != libc::S_IFDIR {
+            let job = self.process(call.process).job;
+            self.files.disk_users.insert(job);
+        }
     }
 
     /// Notes the state of a file of the host, so that a report can name the file if two runs differ.

@@ -188,6 +188,7 @@ impl Machine {
             next_wall,
             host_files: std::mem::take(&mut self.files.news_of_host),
             socket_uses: std::mem::take(&mut self.network.uses),
+            disk_users: std::mem::take(&mut self.files.disk_users),
             calls: std::mem::take(&mut self.calls_of_slice),
             watches_wall_clock: self.timers.watch_wall_clock(),
             refusal,
