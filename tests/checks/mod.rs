@@ -16,3 +16,4 @@ mod readable_writes;
 mod replicas;
 mod required_writes;
 mod roles;
+mod unanswered_kinds;

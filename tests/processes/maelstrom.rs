@@ -92,3 +92,35 @@ fn a_node_that_is_missing_or_prints_no_message_is_named() {
         assert_has(&workspace.scenario(&scenario).explanations(3), &[expected]);
     }
 }
+
+/// Registers on one node, whose compare-and-set compares with the result of `EXPECTED`.
+const REGISTERS: &str = r#"import json, sys
+values = {}
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message["body"]
+    answer = {"type": body["type"] + "_ok"}
+    if body["type"] == "write":
+        values[body["key"]] = body["value"]
+    elif body["type"] != "init" and body["key"] not in values:
+        answer = {"type": "error", "code": 20}
+    elif body["type"] == "read":
+        answer["value"] = values[body["key"]]
+    elif body["type"] == "cas" and values[body["key"]] == EXPECTED(body["from"]):
+        values[body["key"]] = body["to"]
+    elif body["type"] == "cas":
+        answer = {"type": "error", "code": 22}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": {**answer, "in_reply_to": body["msg_id"]}}))"#;
+
+#[test]
+fn a_register_that_refuses_every_compare_and_set_does_not_hold() {
+    let workspace = Workspace::new();
+    let settings = json!({ "WORKLOAD": "lin-kv", "NODE": "registers.py" });
+    let client = json!({ "operations": { "read": 2, "write": 1, "compare_and_set": 1 } });
+    let scenario = scenario(&workspace, settings, client, json!(["linearizable"]));
+    workspace.scenario(&merged(scenario, json!({ "services": { "n": { "process": { "replicas": 1 } } } })));
+
+    workspace.python_script("maelstrom/nodes/registers.py", &REGISTERS.replace("EXPECTED", "str"));
+    assert_has(&workspace.explanations(3), &["the operation `compare_and_set` of \"n\"", "never answered"]);
+    workspace.python_script("maelstrom/nodes/registers.py", &REGISTERS.replace("EXPECTED", "int")).explanations(0);
+}

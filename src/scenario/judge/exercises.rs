@@ -6,6 +6,7 @@
 mod assertions;
 mod commands;
 mod contact;
+mod operations;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,6 +15,7 @@ use partita_check::finding::{Finding, Omission, Reason, Text, text};
 
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
+use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 pub(crate) use commands::left_to_other_seeds;
 
@@ -31,6 +33,8 @@ enum Declared {
     Assertion(String),
     /// The use of the system by the command of `test_passes`.
     Contact { service: String, test: String },
+    /// A kind of operation of a service. If its endpoints have different stores, it may be about those of one group.
+    Operation { service: String, stores: Vec<String>, kind: String },
 }
 
 impl Declared {
@@ -40,6 +44,7 @@ impl Declared {
             Self::FinalCommand { .. } => Reason::SkippedFinalCommand,
             Self::Assertion(_) => Reason::UnreachedAssertion,
             Self::Contact { .. } => Reason::IdleTest,
+            Self::Operation { .. } => Reason::UnansweredKind,
         }
     }
 
@@ -50,6 +55,11 @@ impl Declared {
             }
             Self::Contact { service, test } => {
                 text!("the use of the system by tests/{} of {}", Text::prose(test), Text::service(service))
+            }
+            Self::Operation { service, stores, kind } => {
+                let stores = (!stores.is_empty())
+                    .then(|| text!(" on the objects of {}", Text::join(stores.iter().map(Text::service), " and ")));
+                text!("the operation `{}` of {}{}", Text::prose(kind), Text::service(service), Text::from(stores))
             }
             Self::Assertion(message) => text!("the assertion {}", Text::prose(format!("\"{message}\""))),
         }
@@ -73,7 +83,13 @@ pub struct Exercises {
 
 impl Exercises {
     /// Gives a finding its doubts about the things that the run has not exercised, and records all things that it depends on.
-    pub(super) fn account_for(&mut self, run: &FinishedRun<'_>, clause: &Clause, finding: &mut Finding) {
+    pub(super) fn account_for(
+        &mut self,
+        run: &FinishedRun<'_>,
+        services: &[ServiceEvidence<'_>],
+        clause: &Clause,
+        finding: &mut Finding,
+    ) {
         // A refutation stands, whatever else the run has left out.
         if finding.verdict != Verdict::Holds {
             return;
@@ -84,7 +100,12 @@ impl Exercises {
                 commands::of_templates(run).into_iter().chain(assertions::of_processes(run, may_miss)).collect()
             }
             JudgedBy::Test(_) => Vec::from_iter(contact::of_test(run, clause)),
-            _ => Vec::new(),
+            JudgedBy::EachService(expectation) => operations::of_service(services, expectation, finding),
+            JudgedBy::AgainstStore(..) => operations::of_age(run, clause),
+            JudgedBy::Stores(comparison) => operations::of_stores(run, &comparison.stores),
+            JudgedBy::Script(_) => operations::of_script(run),
+            // These judge the load, of which an unanswered operation is a part.
+            JudgedBy::Callers(_) | JudgedBy::Observations(_) | JudgedBy::Exits(_) => Vec::new(),
         };
 
         let mut doubts = Vec::new();
