@@ -16,9 +16,9 @@ use partita_explore::origin::{FoundBy, Origin};
 use partita_explore::{CorpusEntry, Hunt, Shrunk, recheck, repeat_in_full};
 use partita_kernel::Span;
 use partita_report::{
-    HuntReport, explanation_of_check, failed_story, integer, other_run_note, shell_word, shrunk_steps, wrap,
+    HuntReport, WithoutFaultsReport, explanation_of_check, failed_story, integer, other_run_note, shell_word, shrunk_steps, wrap,
 };
-use partita_scenario::{Document, Registry, Run, RunError, RunOptions, SIMULATION_REVISION, Scenario};
+use partita_scenario::{Document, FailureWithoutFaults, Needs, Registry, Run, RunError, RunOptions, SIMULATION_REVISION, Scenario};
 
 use super::destinations::{self, Destination};
 use super::ending::{INTERRUPTED, TimeLimit, interrupted, never_cancelled};
@@ -41,8 +41,8 @@ const LINES_APART: Duration = Duration::from_secs(30);
 
 /// Combines random faults and loads to find rare bugs that damage data.
 ///
-/// The file needs no faults. Each seed draws those that the services tolerate, and is judged for safety, invariants, panics and
-/// liveness after healing. If the file has an upgrade, the upgraded design is searched too. The first failure is repeated, shrunk and
+/// The file needs no faults. It first runs without any, and fails if that refutes an expectation under `always` or `before`. Each seed
+/// then draws the faults that the services tolerate, and is judged for safety, invariants, panics and liveness after healing. If the file has an upgrade, the upgraded design is searched too. The first failure is repeated, shrunk and
 /// told as a story. Exit code: 0 if none is found; 1 if one is; 3 if
 /// most runs are inconclusive; 4 if two runs of a seed differ; 130 if interrupted, with the failure so far.
 #[derive(Args, Clone)]
@@ -198,9 +198,18 @@ fn hunt_design(
     arguments: &HuntArguments,
     output: &mut Output<'_>,
 ) -> Result<ControlFlow<u8, DesignReport>, CommandError> {
-    let (hunt, elapsed) = search(scenario, arguments, output)?;
-    let report = HuntReport { scenario, hunt: &hunt };
-    let mut outcome = HuntOutcome { arguments, report, elapsed, catch: None, doubt: None, is_interrupted: false };
+    let time = TimeLimit::new(arguments.time);
+    let (without_faults, time_without_faults) = run_without_faults(scenario, &time)?;
+    let (hunt, time_of_seeds) = search(scenario, arguments, &time, output)?;
+    let mut outcome = HuntOutcome {
+        arguments,
+        report: HuntReport { scenario, hunt: &hunt },
+        elapsed: time_without_faults + time_of_seeds,
+        without_faults,
+        catch: None,
+        doubt: None,
+        is_interrupted: false,
+    };
 
     let repeat = || match hunt.found.as_ref().zip(hunt.fingerprint.as_deref()) {
         // The failure is kept even after an interrupt.
@@ -238,9 +247,13 @@ fn hunt_design(
         Some(Err(error)) => return Err(CommandError::usage(format!("error: this scenario cannot run: {error}"))),
     }
 
+    if let (Some(failure), None) = (&outcome.without_faults, &outcome.catch) {
+        keep_without_faults(registry, document, failure, arguments, output)?;
+    }
+
     outcome.is_interrupted = interrupted().load(Ordering::Relaxed);
     let text = outcome.text(&output.program, output.width);
-    Ok(Continue(DesignReport { verdict: outcome.verdict(), text, document: outcome.document() }))
+    Ok(Continue(DesignReport { verdict: outcome.verdict(), text, document: outcome.document(&output.program) }))
 }
 
 impl HuntArguments {
@@ -261,18 +274,38 @@ impl HuntArguments {
         self.typed([program, command, &self.scenario].into_iter().chain(options))
     }
 
+    /// Returns the command that repeats a run without faults.
+    fn run_of_same_file(&self, program: &str, failure: &FailureWithoutFaults) -> String {
+        let name = if self.design { format!("{}#{}", self.scenario, files::DESIGN) } else { self.scenario.clone() };
+        let changes = self.changes.iter().flat_map(|change| ["--set", change]);
+        let options = WithoutFaultsReport(failure).options();
+        self.typed([program, "run", &name].into_iter().chain(changes).chain(options.iter().map(String::as_str)))
+    }
+
     fn typed<'w>(&'w self, words: impl IntoIterator<Item = &'w str>) -> String {
         let words = words.into_iter().chain(self.programs_folder.iter().flat_map(|folder| ["--programs", folder]));
         words.map(shell_word).collect::<Vec<_>>().join(" ")
     }
 }
 
+/// A cancelled run lets no hunt pass, because no seed starts after it.
+fn run_without_faults(
+    scenario: &Scenario,
+    time: &TimeLimit,
+) -> Result<(Option<FailureWithoutFaults>, Duration), CommandError> {
+    let scenario = scenario.clone().cancelled_by(time.cancelled());
+    quietly(|| match scenario.failure_without_faults(Needs::CAUSES) {
+        Err(RunError::Cancelled) => Ok(None),
+        result => result,
+    })
+}
+
 fn search(
     scenario: &Scenario,
     arguments: &HuntArguments,
+    time: &TimeLimit,
     output: &mut Output<'_>,
 ) -> Result<(Hunt, Duration), CommandError> {
-    let time = TimeLimit::new(arguments.time);
     let scenario = scenario.clone().cancelled_by(time.cancelled());
     let seeds = arguments.seeds();
 
@@ -370,6 +403,24 @@ fn keep(
     Ok(catch)
 }
 
+/// Writes the run without faults wherever the user wants a failure. It is not shrunk, because its load is part of its cause.
+fn keep_without_faults(
+    registry: &Registry,
+    document: &Document,
+    failure: &FailureWithoutFaults,
+    arguments: &HuntArguments,
+    output: &mut Output<'_>,
+) -> Result<(), CommandError> {
+    if arguments.out.is_none() && arguments.corpus.is_none() {
+        return Ok(());
+    }
+
+    let changes = failure.changes.iter().map(|(pointer, json)| (pointer.as_str(), json.as_str()));
+    let design = document.set_all(changes).unwrap_or_else(|_| Document::without_text(&failure.scenario.resolved));
+    let arguments = HuntArguments { no_shrink: true, ..arguments.clone() };
+    keep(registry, &design, &failure.scenario, failure.run.clone(), &arguments, output).map(drop)
+}
+
 /// The entry has the resolved scenario, so that it stays the same run when the search draws other recipes.
 fn corpus_entry(registry: &Registry, name: &str, file: &Value) -> Result<CorpusEntry, CommandError> {
     let read = Document::from_value(name, file).and_then(|document| Scenario::read(&document, registry));
@@ -382,6 +433,7 @@ struct HuntOutcome<'a> {
     arguments: &'a HuntArguments,
     report: HuntReport<'a>,
     elapsed: Duration,
+    without_faults: Option<FailureWithoutFaults>,
     catch: Option<Catch>,
     /// One of the inconclusive runs, if they decide the hunt.
     doubt: Option<Run>,
@@ -391,6 +443,13 @@ struct HuntOutcome<'a> {
 
 impl HuntOutcome<'_> {
     fn verdict(&self) -> Verdict {
+        match (&self.without_faults, &self.catch) {
+            (Some(failure), None) => failure.run.verdict,
+            _ => self.verdict_of_seeds(),
+        }
+    }
+
+    fn verdict_of_seeds(&self) -> Verdict {
         match &self.catch {
             Some(catch) => catch.original.verdict,
             None if self.is_interrupted || self.report.hunt.is_inconclusive() => Verdict::Inconclusive,
@@ -400,6 +459,24 @@ impl HuntOutcome<'_> {
     }
 
     fn text(&self, program: &str, width: usize) -> String {
+        let of_seeds = self.text_of_seeds(program, width);
+        let Some(without_faults) = &self.without_faults else { return of_seeds };
+
+        let report = WithoutFaultsReport(without_faults);
+        let failure = report.failure();
+        let text = format!(
+            "REFUTED ({})  {}, without faults\n\n{}\nsee:      {}\n",
+            failure.class,
+            failure.name(),
+            report.text(width),
+            self.arguments.run_of_same_file(program, without_faults)
+        );
+
+        // The first line has the verdict, and `--out` has the failure that comes first.
+        if self.catch.is_some() { format!("{of_seeds}\n{text}") } else { format!("{text}\n{of_seeds}") }
+    }
+
+    fn text_of_seeds(&self, program: &str, width: usize) -> String {
         let hunt = self.report.hunt;
         let seconds = format!("{:.1}s", self.elapsed.as_secs_f64());
         let Some((catch, (seed, failure))) = self.catch.as_ref().zip(hunt.found.as_ref()) else {
@@ -459,7 +536,9 @@ impl HuntOutcome<'_> {
         let hunt = self.report.hunt;
         let seeds = counted(hunt.runs, "seed");
         let doubt = self.report.scenario.doubt_about_hunt();
-        let mut text = match self.verdict() {
+        let mut text = match self.verdict_of_seeds() {
+            _ if self.without_faults.is_some() && hunt.runs == 0 => return "No seed was run.\n".to_owned(),
+            _ if self.without_faults.is_some() => format!("No further failure in {seeds}, after {seconds}.\n\n"),
             _ if hunt.has_nothing_to_check => {
                 let mut text = "INCONCLUSIVE  There is nothing to check, so no seed was run.\n\n".to_owned();
                 wrap(&mut text, Scenario::NOTHING_TO_HUNT, "  ", width);
@@ -505,8 +584,11 @@ impl HuntOutcome<'_> {
         text
     }
 
-    fn document(&self) -> Value {
+    fn document(&self, program: &str) -> Value {
         let HuntReport { scenario, hunt } = self.report;
+        let without_faults = self.without_faults.as_ref().map(|failure| {
+            WithoutFaultsReport(failure).document(&self.arguments.run_of_same_file(program, failure))
+        });
         let failure = self.catch.as_ref().zip(hunt.found.as_ref()).map(|(catch, (seed, failure))| {
             let shrunk = catch.shrunk.as_ref().map(|Shrunk { after, runs, run, .. }| {
                 json!({ "seed": integer(run.seed), "runs": runs, "faults": after.faults + after.messages, "operations": after.operations })
@@ -540,6 +622,7 @@ impl HuntOutcome<'_> {
                 json!({ "service": site.service, "site": site.name, "faults": faults })
             })),
             "failure": failure,
+            "without_faults": without_faults,
         })
     }
 }

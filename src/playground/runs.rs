@@ -8,7 +8,7 @@ use partita_explore::origin::{FoundBy, Origin};
 use partita_explore::{
     Detail, Estimate, Failure, FailureGroup, Hunt, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
 };
-use partita_report::{HuntReport, Side, digest, integer, page_document, shrunk_steps};
+use partita_report::{HuntReport, Side, WithoutFaultsReport, digest, integer, page_document, shrunk_steps};
 use partita_scenario::{
     Check, Control, ControlKind, Document, Folding, Needs, Problems, Registry, Run, Scenario, Setting,
 };
@@ -86,12 +86,11 @@ pub(super) fn simulate(
     seed: u64,
     needs: Needs<'_>,
 ) -> Result<Run, Problems> {
-    let needs = Needs {
-        accepts_cancelled_run: true,
-        is_simulating: |is_simulating| IS_SIMULATING.set(is_simulating),
-        ..needs
-    };
-    scenario.run_with(seed, needs).map_err(|error| unrunnable(document, &error))
+    scenario.run_with(seed, in_page(needs)).map_err(|error| unrunnable(document, &error))
+}
+
+fn in_page(needs: Needs<'_>) -> Needs<'_> {
+    Needs { accepts_cancelled_run: true, is_simulating: |is_simulating| IS_SIMULATING.set(is_simulating), ..needs }
 }
 
 /// Runs with many seeds, up to the first failure if only that is wanted.
@@ -134,7 +133,7 @@ pub(super) fn sweep(
     }))
 }
 
-/// Runs seeds of the deep search. The reply has the resolved scenario of the first failure, or the account of the hunt.
+/// Runs a design without faults, and then seeds of the deep search. If the first run is refuted, `without_faults` of the reply says why.
 pub(super) fn hunt(
     registry: &Registry,
     of: &EditorText,
@@ -143,6 +142,21 @@ pub(super) fn hunt(
 ) -> Result<Value, Problems> {
     let (document, scenario) = of.scenario(registry)?;
     let scenario = scenario.under_deep_search(registry);
+    let without_faults =
+        scenario.failure_without_faults(in_page(Needs::CAUSES)).map_err(|error| unrunnable(&document, &error))?;
+
+    let mut reply = hunt_seeds(&document, &scenario, count, tell)?;
+    reply["without_faults"] = without_faults.map(|it| WithoutFaultsReport(&it).paragraphs().join(" ")).into();
+    Ok(reply)
+}
+
+/// The reply has the resolved scenario of the first failure, or the account of the hunt.
+fn hunt_seeds(
+    document: &Document,
+    scenario: &Scenario,
+    count: u64,
+    tell: &mut dyn FnMut(Value),
+) -> Result<Value, Problems> {
     if scenario.has_nothing_to_hunt() {
         return Ok(json!({ "runs": 0, "doubt": partita_scenario::Scenario::NOTHING_TO_HUNT, "lines": [] }));
     }
@@ -151,11 +165,11 @@ pub(super) fn hunt(
     let mut doubted_seed = None;
 
     for seed in 0..count {
-        let run = simulate(&document, &scenario, seed, Needs::FIGURES)?;
+        let run = simulate(document, scenario, seed, Needs::FIGURES)?;
         hunt.add(&run);
         if let Some((_, found)) = &hunt.found {
-            let run = simulate(&document, &scenario, seed, Needs::CAUSES)?;
-            let kept = Origin::new(&document, FoundBy::seeds_of(&scenario), seed).written_into(&run.resolved);
+            let run = simulate(document, scenario, seed, Needs::CAUSES)?;
+            let kept = Origin::new(document, FoundBy::seeds_of(scenario), seed).written_into(&run.resolved);
             return Ok(json!({ "seed": seed.to_string(), "failure": failure(found), "text": format!("{kept:#}\n") }));
         }
 
@@ -166,10 +180,10 @@ pub(super) fn hunt(
         }
     }
 
-    let lines = HuntReport { scenario: &scenario, hunt: &hunt }.lines();
+    let lines = HuntReport { scenario, hunt: &hunt }.lines();
     let doubt = match doubted_seed {
         Some(seed) if hunt.lacks_conclusive_runs() => {
-            let run = simulate(&document, &scenario, seed, Needs::CAUSES)?;
+            let run = simulate(document, scenario, seed, Needs::CAUSES)?;
             run.checks.into_iter().find(|it| it.verdict != Verdict::Holds).map(|it| it.explanation)
         }
         _ => scenario.doubt_about_hunt().or_else(|| hunt.doubt_about_exercises()),

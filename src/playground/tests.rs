@@ -153,3 +153,20 @@ fn a_hunt_answers_with_a_scenario_that_fails() {
         ask(&json!({ "run": { "sides": [{ "name": "found", "text": found["text"], "seed": found["seed"] }] } }));
     assert_eq!(reply["sides"][0]["verdict"], "refuted", "{found}");
 }
+
+#[test]
+fn a_hunt_says_that_a_design_fails_without_faults() {
+    let without_faults = |limit: &str| {
+        // An answer takes the 20ms of the step, and 2ms on the network.
+        let design = json!({
+            "version": 1, "title": "Slow", "duration": "1s",
+            "services": { "api": { "handler": { "steps": [{ "wait": "20ms" }] } } },
+            "clients": { "app": { "calls": "api", "arrivals": { "constant": "50/s" }, "operations": { "read": 1 } } },
+            "hypothesis": { "always": [{ "latency": { "quantile": "50%", "at_most": limit } }] },
+        });
+        let of = json!({ "name": "slow", "text": design.to_string() });
+        ask(&json!({ "hunt": { "of": of, "count": 1 } })).0["without_faults"].take()
+    };
+    assert!(without_faults("10ms").as_str().is_some_and(|words| words.contains("latency")));
+    assert_eq!(without_faults("30ms"), Value::Null);
+}

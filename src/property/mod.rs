@@ -46,9 +46,9 @@ use partita_check::{Verdict, counted};
 use partita_explore::origin::{FoundBy, Origin};
 use partita_explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
 use partita_report::{
-    Caveats, HuntReport, Selection, TraceFile, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
+    Caveats, HuntReport, Selection, TraceFile, WithoutFaultsReport, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
 };
-use partita_scenario::{Document, Exercises, Provenance, Registry, Run, Scenario};
+use partita_scenario::{Document, Exercises, FailureWithoutFaults, Needs, Provenance, Registry, Run, Scenario};
 
 use changed_design::TestedFile;
 use environment::Environment;
@@ -173,8 +173,8 @@ impl Property {
         self.check_seeds(self.read(file.as_ref()), seeds);
     }
 
-    /// Runs a scenario file under these seeds of the deep search, as `partita hunt` does. The file needs no faults. If it has an
-    /// upgrade, the upgraded design is searched too.
+    /// Runs a scenario file under these seeds of the deep search, as `partita hunt` does. The file needs no faults, and first
+    /// runs without any. If it has an upgrade, the upgraded design is searched too.
     ///
     /// # Panics
     /// If a run is refuted, with a report of the shrunk failure. Also if most runs are inconclusive, or the file is unreadable or
@@ -264,9 +264,21 @@ impl Property {
         let (mut tally, mut inconclusive) = (CaseTally::default(), None);
         let mut has_warned = false;
         let mut hunted = None;
-        for case in cases {
+        let mut without_faults = None;
+        for (number, case) in cases.enumerate() {
             let case = case?;
-            let run = tester.run(&case)?;
+
+            // The cases of a file share one design, but each random scenario is a design of its own.
+            if without_faults.is_none() && (number == 0 || file.is_none()) {
+                let failure = quietly(|| case.scenario.failure_without_faults(Needs::CAUSES));
+                let failure = failure.map_err(|error| runs::cannot_run(&case.scenario, &error))?;
+                without_faults = failure.map(|failure| (case.seed, failure));
+            }
+
+            let run = tester.run(&case).map_err(|story| match &without_faults {
+                Some((_, failure)) => format!("{story}\n{}", WithoutFaultsReport(failure).text(WIDTH)),
+                None => story,
+            })?;
             if case.scenario.expectations_set_aside().is_some() {
                 hunted.get_or_insert_with(|| (case.scenario.clone(), Hunt::default())).1.add(&run);
             }
@@ -281,6 +293,10 @@ impl Property {
                 inconclusive = inconclusive.or(Some(case));
             }
         }
+        if let Some((seed, failure)) = &without_faults {
+            return Err(tester.story_without_faults(failure, *seed)?);
+        }
+
         let held = tally.held;
         match inconclusive {
             Some(case) if held == 0 => {
@@ -537,6 +553,17 @@ impl Tester<'_> {
         Err(format!("{head}\n\n{story}\n{commands}"))
     }
 
+    /// Returns the report of a design that fails without faults. It is not kept, because every hunt makes that run again. `seed` is
+    /// that of the case with this design.
+    fn story_without_faults(&self, failure: &FailureWithoutFaults, seed: u64) -> Result<String, String> {
+        let report = WithoutFaultsReport(failure);
+        let head = format!("{}: {}, without faults, in {:?}", self.name, report.failure(), failure.scenario.title);
+
+        let again = self.again(seed);
+        let trace = self.write_trace(&failure.scenario, failure.run.seed)?;
+        Ok(format!("{head}\n\n{}\nagain:    {again}\nlook:     PARTITA_TRACE=trace.jsonl {again}\n{trace}", report.text(WIDTH)))
+    }
+
     /// Returns the property's error message for a run, or an empty string.
     fn complaint(&self, run: &Run) -> String {
         (self.judge)(run).err().map(|says| format!("\nproperty: {says}\n")).unwrap_or_default()
@@ -544,15 +571,14 @@ impl Tester<'_> {
 
     /// Returns the commands that the user can run next. Also writes the trace, if requested.
     fn commands(&self, scenario: &Scenario, seed: u64, kept: Option<&Path>) -> Result<String, String> {
-        let test = format!("cargo test{} {}", environment::target_flag(), shell_word(&self.name));
         let mut text = String::new();
         let mut line = |head: &str, what: &str| text += &format!("{head:<9} {what}\n");
         let again = match kept {
             Some(file) => {
                 line("kept:", &shell_word(&file.display().to_string()));
-                test
+                self.cargo_test()
             }
-            None => format!("PARTITA_SEED={seed} PARTITA_CASES=1 {test}"),
+            None => self.again(seed),
         };
         line("again:", &again);
         match (kept, &self.property.program) {
@@ -561,18 +587,30 @@ impl Tester<'_> {
             }
             _ => line("look:", &format!("PARTITA_TRACE=trace.jsonl {again}")),
         }
-        if let Some(file) = &self.environment.trace {
-            let run = traced(scenario, seed)?;
-            let trace = TraceFile::of(&scenario.title, &run);
-            let every_event = Selection::default();
-            let path = file.display();
-            match write_whole_with(file, |out| {
-                trace.iter().try_for_each(|it| write!(out, "{}", every_event.jsonl(it)))
-            }) {
-                Ok(()) => line("trace:", &path.to_string()),
-                Err(error) => line("no trace:", &format!("cannot write {path}: {error}")),
-            }
-        }
-        Ok(text)
+        Ok(text + &self.write_trace(scenario, seed)?)
+    }
+
+    fn cargo_test(&self) -> String {
+        format!("cargo test{} {}", environment::target_flag(), shell_word(&self.name))
+    }
+
+    /// Returns the command that runs only the case with this seed.
+    fn again(&self, seed: u64) -> String {
+        format!("PARTITA_SEED={seed} PARTITA_CASES=1 {}", self.cargo_test())
+    }
+
+    /// Writes the trace of a run if one is requested, and returns the line that says so.
+    fn write_trace(&self, scenario: &Scenario, seed: u64) -> Result<String, String> {
+        let Some(file) = &self.environment.trace else { return Ok(String::new()) };
+        let run = traced(scenario, seed)?;
+        let trace = TraceFile::of(&scenario.title, &run);
+        let every_event = Selection::default();
+
+        let written =
+            write_whole_with(file, |out| trace.iter().try_for_each(|it| write!(out, "{}", every_event.jsonl(it))));
+        Ok(match written {
+            Ok(()) => format!("trace:    {}\n", file.display()),
+            Err(error) => format!("no trace: cannot write {}: {error}\n", file.display()),
+        })
     }
 }

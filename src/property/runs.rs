@@ -39,7 +39,7 @@ pub(super) fn screen(scenario: &Scenario, seed: u64, fails: impl Fn(&Run) -> boo
     Err(format!("{head}\n{}\n{}", failed_story(&first), causes_of_nondeterminism(&first)))
 }
 
-fn cannot_run(scenario: &Scenario, error: &RunError) -> String {
+pub(super) fn cannot_run(scenario: &Scenario, error: &RunError) -> String {
     format!("{:?} cannot be run: {error}", scenario.title)
 }
 

@@ -50,6 +50,7 @@ mod values;
 mod visible;
 mod weaknesses;
 mod why;
+mod without_faults;
 
 pub use audience::{Audience, shell_word, wrap};
 pub use brief::{labelled_outcome, opening, outcome};
@@ -91,3 +92,4 @@ pub use weaknesses::{
     review_page,
 };
 pub use why::{GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
+pub use without_faults::WithoutFaultsReport;

@@ -43,6 +43,7 @@ pub use observe::guard_uses::GuardUse;
 pub use observe::sites::{HitSite, ReachedSites, Site};
 pub use pipeline::choices::{Choice, RunInProgress};
 pub use pipeline::scripted::scripted;
+pub use pipeline::without_faults::FailureWithoutFaults;
 pub use reader::document::Document;
 pub use reader::problem::{Place, Problem, Problems, closest};
 pub use reader::source::Source;

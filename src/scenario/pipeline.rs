@@ -17,6 +17,7 @@ pub(crate) mod scripted;
 pub(crate) mod shared_starts;
 mod snapshots;
 pub(crate) mod upgrades;
+pub(crate) mod without_faults;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;

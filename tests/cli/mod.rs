@@ -21,6 +21,7 @@ mod exports;
 mod extends;
 mod history;
 mod hunt;
+mod hunt_without_faults;
 #[cfg(target_os = "linux")]
 mod interruption;
 mod kept_work;

@@ -1,11 +1,13 @@
 //! Laws of the deep search. Its resolved scenarios are ordinary files, so the other laws carry over to its runs.
 
 use partita::check::{Check, Class, Verdict};
+use partita::scenario::Registry;
+use partita_scenario::Needs;
 use serde_json::{Value as Json, json};
 
 use super::fates::sound_system;
 use super::lost_disks::has_volatile_disks;
-use super::{each_with, for_all, for_all_from, remove};
+use super::{each_with, for_all, for_all_from, healthy, remove};
 use crate::support::{self, by_tier};
 
 fn seeds(file: &Json, count: u64) -> std::ops::Range<u64> {
@@ -88,6 +90,40 @@ fn generated_systems_keep_their_promises_and_their_resolved_scenarios_repeat() {
                 );
             }
             assert_eq!(support::run_file(&run.resolved, seed).digest().value(), run.digest().value(), "seed {seed}");
+        }
+        true
+    });
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_hunt_never_passes_a_design_that_a_run_without_faults_refutes() {
+    for_all(|file| {
+        let mut calm = healthy(file);
+        remove(&mut calm, &["nemesis", "maybe"]);
+        let operations = support::run_file(&calm, 1).load_operations().to_vec();
+        let answered = operations.iter().filter(|it| it.outcome.is_answered());
+        let Some(fastest) = answered.map(|it| it.completed.since(it.intended).as_nanos()).min() else { return false };
+
+        // Half of the requests cannot be twice as fast as the fastest one, whenever the load starts.
+        let too_fast = json!([{ "latency": { "quantile": "50%", "at_most": format!("{}ns", fastest / 2 + 1) } }]);
+        calm["hypothesis"] = json!({ "always": too_fast });
+        if support::run_file(&calm, 1).verdict.class().is_none() {
+            return false;
+        }
+
+        for phase in ["before", "always"] {
+            let mut design = file.clone();
+            design["hypothesis"] = json!({ phase: too_fast });
+            let hunted = support::read(&design).under_deep_search(&Registry::standard());
+            let failure = hunted.failure_without_faults(Needs::CAUSES).expect("it runs").expect("a failure");
+            assert!(failure.run.faults.is_empty());
+
+            // The changes of the report make the same run of the file.
+            let changes = failure.changes.iter().map(|(pointer, json)| (pointer.as_str(), json.as_str()));
+            let shown = support::read_document(&support::document(&design).set_all(changes).expect("they fit"));
+            let run = support::run(&shown, shown.seed);
+            assert_eq!((run.verdict, run.digest().value()), (failure.run.verdict, failure.run.digest().value()));
         }
         true
     });

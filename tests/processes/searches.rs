@@ -236,3 +236,11 @@ fn a_property_test_finds_the_lost_write() {
         catch_unwind(AssertUnwindSafe(|| property.check_file(workspace.path("test.json"), 0..2))).unwrap_err();
     assert_has(panic.downcast_ref::<String>().unwrap(), &["lost_writes", "crash"]);
 }
+
+#[test]
+fn a_hunt_refutes_servers_that_miss_an_objective_without_faults() {
+    // A request and its answer cannot cross the network in a microsecond.
+    let too_fast = r#"--set /hypothesis={"always":["lost_writes",{"latency":{"quantile":"50%","at_most":"1us"}}]}"#;
+    let report = hunt(&Workspace::new(), &format!("fsync.json {too_fast} --seeds 0..1"), 1);
+    assert_eq!((&report["without_faults"]["check"], &report["runs"]), (&json!("latency"), &json!(1)));
+}

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use partita_check::{BILLION, Phase, Verdict};
 use partita_kernel::Span;
-use partita_scenario::settings::design::{Concern, DesignFacts, Pacing};
+use partita_scenario::settings::design::{Concern, DesignFacts, Pacing, ServiceFacts};
 use partita_scenario::{Needs, Scenario};
 
 use super::autoscalers;
@@ -14,7 +14,7 @@ use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
 use super::objectives::{self, DEFAULT_LIMIT};
 use super::result::Obstacle;
 use super::runner::{Observation, Runner};
-use super::setup::{Setup, first_election};
+use super::setup::Setup;
 use super::timeline::{Curve, seconds, whole_seconds};
 
 /// The number of requests by which a goal is judged.
@@ -59,7 +59,7 @@ pub(super) fn has_endless_load(facts: &DesignFacts) -> bool {
 /// Returns the time at which leaders are elected, caches are warm, and the load is at its height.
 fn steady_from(scenario: &Scenario, facts: &DesignFacts) -> Span {
     let used = || facts.services.iter().filter(|service| service.is_used);
-    let elections = used().filter_map(first_election);
+    let elections = used().filter_map(ServiceFacts::first_election);
     let caches = used().filter(|it| it.declaration.is_cache()).map(|_| CACHE_WARMING);
     let (finite, endless): (Vec<_>, Vec<_>) =
         facts.clients.iter().partition(|client| client.pacing == Pacing::Finite);

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use partita_check::Phase;
 use partita_kernel::Span;
-use partita_scenario::settings::design::{ClientFacts, DesignFacts, FlowSelector, Replication, ServiceFacts};
+use partita_scenario::settings::design::{ClientFacts, DesignFacts, FlowSelector, ServiceFacts};
 use partita_scenario::{Document, Scenario, duration};
 use serde_json::{Value, json};
 
@@ -26,8 +26,6 @@ const DESIGN_FIELDS: [&str; 12] = [
     "services",
     "clients",
 ];
-
-const USUAL_ELECTION: Span = Span::from_secs(1);
 
 /// A JSON Pointer into a scenario, and the value to put there.
 pub(super) type Edit = (String, Value);
@@ -208,7 +206,7 @@ impl DesignFile {
     /// breaker open, when the fault begins.
     fn await_first_elections(&mut self, facts: &DesignFacts) {
         let called = facts.services.iter().filter(|service| service.is_used && !service.callers.is_empty());
-        let Some(start) = called.filter_map(first_election).max() else { return };
+        let Some(start) = called.filter_map(ServiceFacts::first_election).max() else { return };
 
         for client in &facts.clients {
             for spacing in ["poisson", "constant"] {
@@ -273,16 +271,6 @@ impl DesignFile {
             client.shift_remove("operations");
         }
     }
-}
-
-/// Returns the time by which a service has elected its first leader, if it has to.
-pub(super) fn first_election(service: &ServiceFacts) -> Option<Span> {
-    // Queues, topics and locks declare no timeout, but they elect a leader too, even among one replica.
-    let declaration = &service.declaration;
-    let elects = service.replication == Replication::Elected
-        || !service.consumers.is_empty() && !service.is_store
-        || declaration.lease.is_some();
-    declaration.election_timeout.map(|timeout| timeout.times(2)).or(elects.then_some(USUAL_ELECTION))
 }
 
 /// Returns a value of a file for a change. A parameter on the way to it is replaced by its resolved value first.

@@ -40,6 +40,8 @@ pub(super) struct CaseVerdict {
     /// The number of runs with that verdict.
     pub(super) alike: u64,
     pub(super) runs: u64,
+    /// Whether the verdict is that of the run without faults, with which a deep search begins. That run is not among the `runs`.
+    pub(super) is_without_faults: bool,
 }
 
 /// One scenario of a suite, with its result.
@@ -61,13 +63,14 @@ pub(super) struct SuiteCase {
 impl SuiteCase {
     /// Returns the result in one line, such as `refuted (safety) under seed 3; expected holds`.
     pub(super) fn message(&self) -> String {
-        let Some(CaseVerdict { expected, actual, seed, alike, runs }) = self.verdict else {
+        let Some(CaseVerdict { expected, actual, seed, alike, runs, is_without_faults }) = self.verdict else {
             let first = self.details.lines().next().unwrap_or("interrupted");
             return first.strip_prefix("error: ").unwrap_or(first).to_owned();
         };
         let verdict = actual.class().map_or_else(|| actual.to_string(), |class| format!("{actual} ({class})"));
         let is_failed = self.status == CaseStatus::Failed;
         let seeds = match runs {
+            _ if is_without_faults => " without faults".to_owned(),
             1 if is_failed => format!(" under seed {seed}"),
             1 => String::new(),
             _ if alike == runs => format!(" under all {runs} seeds"),

@@ -11,8 +11,8 @@ use crate::cli::output::CommandError;
 use crate::cli::timed::quietly;
 use partita_check::{Class, Verdict, counted};
 use partita_explore::Pool;
-use partita_report::{Audience, Caveats, labelled_outcome, wrap};
-use partita_scenario::{ExpectedVerdict, RunOptions, Scenario};
+use partita_report::{Audience, Caveats, WithoutFaultsReport, labelled_outcome, shell_word, wrap};
+use partita_scenario::{ExpectedVerdict, FailureWithoutFaults, Needs, RunOptions, Scenario};
 
 use super::case::{CaseStatus, CaseVerdict, SuiteCase};
 
@@ -43,13 +43,34 @@ struct CaseProgress {
     error: Option<(u64, String)>,
     elapsed: Duration,
     caveats: Caveats,
+    without_faults: Option<FailureWithoutFaults>,
+}
+
+/// The result of one seed of a scenario.
+struct SeedResult {
+    verdict: CaseVerdict,
+    caveats: Caveats,
+    elapsed: Duration,
+    /// The first seed of a deep search also makes the run without faults.
+    without_faults: Option<FailureWithoutFaults>,
 }
 
 impl CaseProgress {
-    fn add(&mut self, seed: u64, result: Result<(CaseVerdict, Caveats, Duration), CommandError>) {
+    /// Returns the worst verdict of all runs. A seed that is as bad as the run without faults comes first.
+    fn verdict(&self) -> Option<CaseVerdict> {
+        let of_seeds = self.verdict?;
+        let Some(FailureWithoutFaults { run, .. }) = &self.without_faults else { return Some(of_seeds) };
+        if of_seeds.actual.and(run.verdict) == of_seeds.actual {
+            return Some(of_seeds);
+        }
+        Some(CaseVerdict { actual: run.verdict, seed: run.seed, alike: 0, is_without_faults: true, ..of_seeds })
+    }
+
+    fn add(&mut self, seed: u64, result: Result<SeedResult, CommandError>) {
         self.finished += 1;
         match result {
-            Ok((verdict, caveats, elapsed)) => {
+            Ok(SeedResult { verdict, caveats, elapsed, without_faults }) => {
+                self.without_faults = self.without_faults.take().or(without_faults);
                 self.caveats.merge(caveats);
                 self.elapsed += elapsed;
                 self.verdict = Some(self.verdict.map_or(verdict, |so_far| worst(so_far, verdict)));
@@ -91,7 +112,7 @@ pub(super) fn run_all(
         Pool::new(settings.jobs, valid().map(|(_, scenario)| scenario), || interrupted().load(Ordering::Relaxed));
     let runs = valid().flat_map(|(index, scenario)| {
         let first = settings.seeds.as_ref().map_or(scenario.seed, |seeds| seeds.start);
-        (0..each).map(move |offset| (index, scenario, first + offset))
+        (0..each).map(move |offset| (index, scenario, first + offset, offset == 0))
     });
 
     let mut progress: Vec<_> = names.iter().map(|_| CaseProgress::default()).collect();
@@ -107,8 +128,8 @@ pub(super) fn run_all(
         }
     };
 
-    let work = |(index, scenario, seed): (usize, &Scenario, u64)| {
-        let result = run_one(scenario, seed);
+    let work = |(index, scenario, seed, is_first): (usize, &Scenario, u64, bool)| {
+        let result = run_one(scenario, seed, is_first);
         let is_cancelled = result.is_err() && scenario.is_cancelled();
         (!is_cancelled).then_some((index, seed, result))
     };
@@ -123,12 +144,15 @@ pub(super) fn run_all(
     Ok(cases)
 }
 
-fn run_one(scenario: &Scenario, seed: u64) -> Result<(CaseVerdict, Caveats, Duration), CommandError> {
+fn run_one(scenario: &Scenario, seed: u64, is_first: bool) -> Result<SeedResult, CommandError> {
+    let (without_faults, time_without_faults) =
+        quietly(|| if is_first { scenario.failure_without_faults(Needs::CAUSES) } else { Ok(None) })?;
+
     let (run, elapsed) = quietly(|| scenario.measure(seed))?;
     let is_unjudged = run.verdict == Verdict::Holds && scenario.doubt_about_hunt().is_some();
     let actual = if is_unjudged { Verdict::Inconclusive } else { run.verdict };
-    let verdict = CaseVerdict { expected: scenario.expected_verdict(), actual, seed, alike: 1, runs: 1 };
-    Ok((verdict, Caveats::of(&run), elapsed))
+    let verdict = CaseVerdict { expected: scenario.expected_verdict(), actual, seed, alike: 1, runs: 1, is_without_faults: false };
+    Ok(SeedResult { verdict, caveats: Caveats::of(&run), elapsed: time_without_faults + elapsed, without_faults })
 }
 
 fn conclude(
@@ -138,14 +162,21 @@ fn conclude(
     settings: &SuiteSettings<'_>,
 ) -> SuiteCase {
     let is_complete = progress.finished == settings.runs_per_scenario();
-    let verdict = progress.verdict.filter(|_| is_complete && progress.error.is_none());
+    let verdict = progress.verdict().filter(|_| is_complete && progress.error.is_none());
     let (status, details) = match (scenario, &progress.error, verdict) {
         (Err(error), ..) => (CaseStatus::Invalid, error.message(false)),
         (_, Some((_, error)), _) => (CaseStatus::Invalid, error.clone()),
         (_, _, None) => (CaseStatus::Skipped, String::new()),
         (_, _, Some(verdict)) if verdict.expected.matches(verdict.actual) => (CaseStatus::Passed, String::new()),
         (Ok(scenario), _, Some(verdict)) => {
-            (CaseStatus::Failed, explain((names, index), scenario, verdict.seed, settings))
+            let mut details = String::new();
+            if verdict.is_without_faults {
+                wrap(&mut details, &scenario.title, "", settings.width);
+            } else {
+                details = explain((names, index), scenario, verdict.seed, settings);
+            }
+            details.extend(progress.without_faults.iter().map(|it| explain_without_faults(&names[index], it, settings)));
+            (CaseStatus::Failed, details)
         }
     };
     let title = scenario.as_ref().map(|scenario| scenario.title.clone()).unwrap_or_default();
@@ -195,6 +226,14 @@ fn explain(
     run.map(|(run, _)| text + &labelled_outcome(scenario, &run, &[], &audience, &label)).unwrap_or_default()
 }
 
+fn explain_without_faults(name: &str, failure: &FailureWithoutFaults, settings: &SuiteSettings<'_>) -> String {
+    let report = WithoutFaultsReport(failure);
+    let changes = report.options();
+    let options = settings.options.iter().chain(&changes).map(String::as_str);
+    let command: Vec<_> = [settings.program, "run", name].into_iter().chain(options).map(shell_word).collect();
+    format!("{}see:      {}\n", report.text(settings.width), command.join(" "))
+}
+
 /// Returns the ending that distinguishes the suggested output files of a scenario: its name, and its position if others share that.
 fn label(names: &[String], index: usize) -> String {
     let stem = |name: &String| Path::new(name).file_stem().unwrap_or_default().to_string_lossy().to_lowercase();
@@ -215,7 +254,7 @@ mod tests {
         for _ in 0..runs.len() {
             runs.rotate_left(1);
             let of =
-                |(seed, actual)| CaseVerdict { expected: ExpectedVerdict::Holds, actual, seed, alike: 1, runs: 1 };
+                |(seed, actual)| CaseVerdict { expected: ExpectedVerdict::Holds, actual, seed, alike: 1, runs: 1, is_without_faults: false };
             let all = runs.map(of).into_iter().reduce(worst).expect("there are runs");
             assert_eq!((all.actual, all.seed, all.alike, all.runs), (wrong, 2, 2, 5));
         }

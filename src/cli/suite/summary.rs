@@ -46,6 +46,7 @@ pub(super) fn document(cases: &[SuiteCase]) -> Value {
             "seed": case.verdict.map(|it| integer(it.seed)),
             "runs": case.verdict.map(|it| integer(it.runs)),
             "runs_with_verdict": case.verdict.map(|it| integer(it.alike)),
+            "without_faults": case.verdict.map(|it| it.is_without_faults),
             "warnings": case.warnings,
         })
     };

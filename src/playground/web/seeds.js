@@ -169,14 +169,16 @@ class SeedsPanel {
         if (reply.failure) {
             const shrunk = await this.shrunk(engine, { name, text: reply.text, seed: reply.seed });
             const before = { name: FAILURE, text: shrunk.text, seed: shrunk.seed };
-            this.says.replaceChildren(`${FAILURE_BESIDE} `, ...storyParts(shrunk.story));
-            await this.conclude(state, { ...state, before, story: shrunk.story });
+            const [summary, steps] = shrunk.story;
+            const story = [reply.without_faults ? `${summary} ${reply.without_faults}` : summary, steps];
+            this.says.replaceChildren(`${FAILURE_BESIDE} `, ...storyParts(story));
+            await this.conclude(state, { ...state, before, story });
             return;
         }
 
-        const head = reply.doubt
-            ? `The search is inconclusive. ${reply.doubt}`
-            : `No failure in ${reply.runs} seeds.`;
+        let head = `No failure in ${reply.runs} seeds.`;
+        if (reply.without_faults) head = `${reply.without_faults} No further failure in ${reply.runs} seeds.`;
+        else if (reply.doubt) head = `The search is inconclusive. ${reply.doubt}`;
         const lines = reply.lines.map((/** @type {string[]} */ [label, line]) =>
             element('li', {}, ...withCode(`${label}: ${line}`)),
         );

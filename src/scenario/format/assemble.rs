@@ -204,6 +204,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         only_measures: written.only_measures,
         expected_verdict: written.expected_verdict,
         has_parameters: false,
+        written_fields: Vec::new(),
         has_own_kinds: false,
         has_extended_registry: false,
         plotted: Vec::new(),

@@ -14,6 +14,7 @@ use crate::model::scenario::Scenario;
 use crate::model::variation::Varied;
 use crate::reader::document::{Document, StoredForm};
 use crate::reader::parameter_schema::with_references;
+use crate::reader::tree::TreeValue;
 use crate::reader::problem::{Place, Problem, Problems};
 
 impl Scenario {
@@ -33,6 +34,9 @@ impl Scenario {
         let Base { mut scenario, grid, vary, controls } = Self::read_base(document, registry)?;
         scenario.context.is_changed = document.is_changed();
         scenario.has_parameters = document.tree().get("parameters").is_some();
+        if let TreeValue::Object(members) = &document.tree().node {
+            scenario.written_fields = members.iter().map(|member| member.key.clone()).collect();
+        }
         let mut problems = document.problems();
         if let Some(grid) = &grid {
             grid.check(document, registry, &mut problems);

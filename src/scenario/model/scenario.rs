@@ -99,6 +99,8 @@ pub struct Scenario {
     pub(crate) only_measures: bool,
     pub(crate) expected_verdict: ExpectedVerdict,
     pub(crate) has_parameters: bool,
+    /// The names of the fields of the file itself, without the defaults.
+    pub(crate) written_fields: Vec<String>,
     /// Whether a service is of a kind that a user has added to the registry.
     pub(crate) has_own_kinds: bool,
     /// Whether its registry has balancers, guards or expectations of a user.

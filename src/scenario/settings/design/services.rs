@@ -17,6 +17,8 @@ use crate::settings::index::IndexedSetting;
 
 use super::waits::{CallerWaits, caller_waits, guarded_service};
 
+const USUAL_ELECTION: Span = Span::from_secs(1);
+
 #[derive(Clone, Debug)]
 pub struct ServiceFacts {
     pub name: String,
@@ -70,6 +72,17 @@ pub struct ServiceFacts {
     pub write_delay: Span,
     /// For a queue or topic: the time after which it gives up a message that nobody completes.
     pub gives_up_after: Option<Span>,
+}
+
+impl ServiceFacts {
+    /// Returns the time by which the service has elected its first leader, if it has to.
+    pub fn first_election(&self) -> Option<Span> {
+        // Queues, topics and locks declare no timeout, but they elect a leader too, even among one replica.
+        let elects = self.replication == Replication::Elected
+            || !self.consumers.is_empty() && !self.is_store
+            || self.declaration.lease.is_some();
+        self.declaration.election_timeout.map(|timeout| timeout.times(2)).or(elects.then_some(USUAL_ELECTION))
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
