@@ -63,7 +63,7 @@ fn isolation(control: &Control, experiment: &Experiment) -> Option<(Mechanism, V
         (Mode::Slow, Place::Service(it)) => (Mechanism::Slow, containment(control, experiment, it)),
         (Mode::Resets, Place::Service(it)) => (Mechanism::Resets, containment(control, experiment, it)),
         (Mode::ShardHang, Place::Service(it)) => (Mechanism::Shard, containment(control, experiment, it)),
-        (Mode::ReplicaHang | Mode::ReplicaErrors | Mode::ReplicaSlow, Place::Service(index)) => {
+        (Mode::ReplicaHang | Mode::ReplicaErrors | Mode::ReplicaSlow | Mode::ReplicaLag, Place::Service(index)) => {
             let service = &control.facts().services[index];
             if service.is_store || is_defended(service, experiment.mode) {
                 return None;
@@ -76,13 +76,13 @@ fn isolation(control: &Control, experiment: &Experiment) -> Option<(Mechanism, V
         (Mode::Spike, _) => return Some((Mechanism::Spike, throughput(control, experiment, Level::Note))),
         // The table plans these experiments only for services.
         (Mode::Hang | Mode::Stall | Mode::Cut | Mode::Down | Mode::Slow | Mode::Resets | Mode::ShardHang, _)
-        | (Mode::ReplicaHang | Mode::ReplicaErrors | Mode::ReplicaSlow, _) => return None,
+        | (Mode::ReplicaHang | Mode::ReplicaErrors | Mode::ReplicaSlow | Mode::ReplicaLag, _) => return None,
         // A design should mask these faults altogether, which is a matter of redundancy.
         (Mode::ReplicaDown | Mode::ReplicaCut | Mode::FollowerDown | Mode::FollowerHang, _)
         | (Mode::ReplicaFlaky | Mode::ZoneDown | Mode::Growth, _) => return None,
         // These experiments test only data or recovery.
         (Mode::Blip | Mode::PowerLoss | Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage, _)
-        | (Mode::FollowerCut | Mode::ZoneCut, _) => return None,
+        | (Mode::HalfOpen | Mode::FollowerCut | Mode::ZoneCut, _) => return None,
         // These have their own modules and goals.
         (
             Mode::Hunt | Mode::OwnFaults | Mode::SlowEndpoint | Mode::AimedSurge | Mode::BadMessage | Mode::ShardJobs,
@@ -103,7 +103,7 @@ fn redundancy(control: &Control, experiment: &Experiment) -> Option<(Mechanism, 
         (Mode::ReplicaDown, _) => Mechanism::Down,
         (Mode::ReplicaHang, Some(service)) if is_defended(service, Mode::ReplicaHang) => Mechanism::Hang,
         (Mode::ReplicaCut, Some(service)) if is_defended(service, Mode::ReplicaCut) => Mechanism::Cut,
-        (Mode::ReplicaHang | Mode::ReplicaCut | Mode::ReplicaErrors | Mode::ReplicaSlow | Mode::FollowerHang, _) => {
+        (Mode::ReplicaHang | Mode::ReplicaCut | Mode::ReplicaErrors | Mode::ReplicaSlow | Mode::ReplicaLag | Mode::FollowerHang, _) => {
             Mechanism::BadReplica
         }
         (Mode::ReplicaFlaky, _) => Mechanism::FlakyReplica,
@@ -115,7 +115,7 @@ fn redundancy(control: &Control, experiment: &Experiment) -> Option<(Mechanism, 
         | (Mode::Lag | Mode::Surge | Mode::Spike, _) => return None,
         // These experiments test only data or recovery.
         (Mode::Blip | Mode::PowerLoss | Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage, _)
-        | (Mode::FollowerCut | Mode::ZoneCut, _) => return None,
+        | (Mode::HalfOpen | Mode::FollowerCut | Mode::ZoneCut, _) => return None,
         // These have their own modules and goals.
         (
             Mode::Hunt | Mode::OwnFaults | Mode::SlowEndpoint | Mode::AimedSurge | Mode::BadMessage | Mode::ShardJobs,

@@ -162,7 +162,7 @@ fn halved(setup: &Setup) -> Option<Setup> {
     let experiment = smaller.experiment.as_mut()?;
 
     match (experiment.mode, experiment.strength) {
-        (Mode::Slow | Mode::Lag | Mode::SlowEndpoint, Strength::Time(delay)) if setup.stays => {
+        (Mode::Slow | Mode::Lag | Mode::ReplicaLag | Mode::SlowEndpoint, Strength::Time(delay)) if setup.stays => {
             let half = Span::from_millis(delay.as_nanos() / 2_000_000);
             experiment.strength = Strength::Time(Some(half).filter(|&half| half >= SHORTEST_DELAY)?);
         }

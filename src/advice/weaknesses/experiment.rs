@@ -70,12 +70,14 @@ pub enum Mode {
     Stall,
     Cut,
     Resets,
+    HalfOpen,
     ZoneDown,
     ShardHang,
     ReplicaHang,
     ReplicaCut,
     ReplicaErrors,
     ReplicaSlow,
+    ReplicaLag,
     FollowerDown,
     FollowerHang,
     FollowerCut,
@@ -135,12 +137,14 @@ impl Mode {
             Self::Stall => "stall",
             Self::Cut => "cut",
             Self::Resets => "resets",
+            Self::HalfOpen => "half_open",
             Self::ZoneDown => "zone_down",
             Self::ShardHang => "shard_hang",
             Self::ReplicaHang => "replica_hang",
             Self::ReplicaCut => "replica_cut",
             Self::ReplicaErrors => "replica_errors",
             Self::ReplicaSlow => "replica_slow",
+            Self::ReplicaLag => "replica_lag",
             Self::FollowerDown => "follower_down",
             Self::FollowerHang => "follower_hang",
             Self::FollowerCut => "follower_cut",
@@ -175,9 +179,9 @@ impl Mode {
             | Self::FollowerDown
             | Self::ZoneDown => "crash",
             Self::Surge | Self::Growth | Self::Spike | Self::AimedSurge => "surge",
-            Self::Slow | Self::Lag | Self::SlowEndpoint => "latency",
+            Self::Slow | Self::Lag | Self::ReplicaLag | Self::SlowEndpoint => "latency",
             Self::Stall => "clog",
-            Self::Resets => "connections",
+            Self::Resets | Self::HalfOpen => "connections",
             Self::Cut | Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut => "partition",
             Self::ReplicaErrors | Self::ReplicaFlaky | Self::BadMessage => "errors",
             Self::ReplicaSlow => "slow",
@@ -207,7 +211,7 @@ impl Mode {
         self.pauses_nodes()
             || matches!(
                 self,
-                Self::Stall | Self::PowerLoss | Self::Cut | Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut
+                Self::Stall | Self::HalfOpen | Self::PowerLoss | Self::Cut | Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut
             )
     }
 
@@ -280,6 +284,12 @@ impl Experiment {
             Mode::Cut => json!({ "links": self.links_from_callers(facts) }),
             Mode::Resets => {
                 json!({ "links": self.links_from_callers(facts), "how": "reset", "share": PARTIAL_SHARE })
+            }
+            Mode::HalfOpen => json!({ "links": self.links_from_callers(facts), "how": "half_open" }),
+            Mode::ReplicaLag => {
+                let callers = self.service().into_iter().flat_map(|service| caller_selectors(facts, service));
+                let links = callers.map(|callers| json!({ "from": nodes, "to": callers }));
+                json!({ "links": Value::from_iter(links), "add": strength })
             }
             Mode::ReplicaCut | Mode::FollowerCut => json!({ "groups": [nodes, "rest"] }),
             Mode::ZoneCut => {

@@ -17,6 +17,8 @@ use super::timing::timed;
 
 /// The delay of a detour in the network.
 pub(super) const LAG: Span = Span::from_millis(50);
+/// The delay of a bad link to one replica, which is about that of a retransmission.
+const REPLICA_LAG: Span = Span::from_millis(300);
 const LONGEST_DELAY: Span = Span::from_secs(2);
 
 /// A surge takes the busiest replica to this utilisation, unless that needs more than [`LARGEST_SURGE`] times the load.
@@ -125,6 +127,11 @@ impl Table<'_> {
             }
         }
 
+        // After a hang or a cut, each waiting call still gets its answer. After a lost connection, only a timeout frees its worker.
+        if service.waits.has_unlimited_call && !service.declaration.is_program && !has_processes(self.control.facts()) {
+            self.add_for(index, Mode::HalfOpen, Target::Whole, Strength::Full);
+        }
+
         // A breaker delays recovery most if the fault ends just after it has opened.
         let has_breaker = service.counted_calls > 0 || !service.counted_time.is_zero();
         if has_breaker && self.control.facts().time_to_recover.is_some() {
@@ -194,6 +201,10 @@ impl Table<'_> {
             if service.is_store {
                 self.add_for(index, Mode::ReplicaCut, target.clone(), Strength::Full);
             }
+
+            // Late answers fail no call and no probe, so nothing that counts failures avoids this replica.
+            self.add_for(index, Mode::ReplicaLag, target.clone(), Strength::Time(slow_delay(service).min(REPLICA_LAG)));
+
             let busy = self.control.busy(index);
             if busy >= 0.01 {
                 self.add_for(index, Mode::ReplicaSlow, target, factor((2.0 / busy).round().clamp(4.0, 10.0)));

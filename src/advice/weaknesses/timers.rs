@@ -97,6 +97,7 @@ impl Timers<'_> {
             | Mode::Down
             | Mode::Slow
             | Mode::Resets
+            | Mode::HalfOpen
             | Mode::ShardHang
             | Mode::SlowEndpoint
             | Mode::ShardJobs => self.longest(|service| self.reaction_to_outage(service)),
@@ -107,6 +108,7 @@ impl Timers<'_> {
             | Mode::ReplicaErrors
             | Mode::ReplicaFlaky
             | Mode::ReplicaSlow
+            | Mode::ReplicaLag
             | Mode::FollowerDown
             | Mode::FollowerHang
             | Mode::FollowerCut

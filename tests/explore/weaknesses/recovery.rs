@@ -1,10 +1,10 @@
 //! Harm that outlasts its fault.
 
 use partita::kernel::Span;
-use partita_advice::weaknesses::{Level, Question};
+use partita_advice::weaknesses::{Level, Mode, Question};
 use serde_json::{Value as Json, json};
 
-use super::{assert_bad_share, assert_passes, design, handler};
+use super::{assert_bad_share, assert_passes, design, handler, kept_design};
 use crate::support::reviews::{finding, ids, review};
 
 fn with_workers(wait: &str) -> Json {
@@ -77,5 +77,19 @@ fn missed_invalidations_last_as_long_as_the_cache_keeps_its_entries() {
     assert_eq!(finding(&review(&file), "recovery:memo.stale").level, Level::Weakness);
 
     file["services"]["memo"]["cache"]["ttl"] = json!("2s");
+    assert_passes(&file, Question::Recovery);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn workers_whose_calls_have_no_timeout_never_come_back() {
+    // The four jobs in progress wait for ever, and nobody takes the 20 a second that follow.
+    let mut file = kept_design("worker-without-timeout");
+    let found = review(&file);
+    let stuck = finding(&found, "recovery:jobs.backlog");
+    assert_eq!(stuck.level, Level::Weakness);
+    assert_eq!(found.trigger_of(stuck).map(|trigger| trigger.mode), Some(Mode::HalfOpen));
+
+    file["services"]["worker"]["handler"]["steps"][0]["guards"] = json!([{ "timeout": "1s" }]);
     assert_passes(&file, Question::Recovery);
 }

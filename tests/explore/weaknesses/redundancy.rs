@@ -221,3 +221,15 @@ fn a_strict_objective_is_judged_in_full_under_a_fault() {
     file["clients"]["users"]["guards"] = json!([{ "retry": { "attempts": 2 } }, { "timeout": "100ms" }]);
     assert!(weaknesses(&file).is_empty());
 }
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_replica_behind_a_slow_link_keeps_its_turn_unless_the_balancer_counts_open_requests() {
+    // No call fails, so nothing is ejected, and every third request is late.
+    let mut file = super::kept_design("slow-link-of-replica");
+    assert_bad_share(&review(&file), "redundancy:api.bad_replica", 1.0 / 3.0, 0.02);
+
+    // The slow replica then has one request at a time, which is 3 of the 100 in a second.
+    file["clients"]["app"]["balance"]["by"] = json!("least_request");
+    assert_eq!(ids(&review(&file), Level::Weakness), [""; 0]);
+}

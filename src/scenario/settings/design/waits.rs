@@ -16,6 +16,8 @@ pub struct CallerWaits {
     pub attempt: Span,
     /// Whether no timeout ends that wait, so that `attempt` is only the time that a fault allows for it.
     pub is_endless: bool,
+    /// Whether some service calls it without a timeout or a deadline, however long the others wait.
+    pub has_unlimited_call: bool,
     /// The longest time for which a request waits anywhere upstream if the service is silent, with all attempts and backoffs.
     pub hold: Span,
     /// An upper bound on the backoffs of one call, which a caller also spends on a service that refuses at once.
@@ -60,6 +62,7 @@ pub(super) fn caller_waits(
 
     for call in timed.iter().filter(|call| call.written.attempt.is_none() && call.written.longest.is_none()) {
         waits[call.callee].is_endless |= call.patience == ENDLESS_WAIT && waits[call.callee].attempt == ENDLESS_WAIT;
+        waits[call.callee].has_unlimited_call |= call.caller.is_some() && call.patience >= ENDLESS_WAIT;
     }
     for (service, waits) in waits.iter_mut().enumerate() {
         waits.hold = hold_time(scenario, &timed, service);
