@@ -162,6 +162,22 @@ fn generated_faults_are_met_by_a_remedy_too() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_change_that_fresh_seeds_refute_is_a_trade_off() {
+    // A fifth of the calls are refused. Each further attempt leaves a fifth of the failures, but no number of them leaves none.
+    let mut file = outage(json!([{ "availability": { "at_least": "100%" } }]));
+    file["clients"]["users"]["timeout"] = json!("5s");
+    let links = json!([{ "from": ["shop-0"], "to": ["advice-0"] }]);
+    file["faults"] = json!([{ "connections": { "links": links, "how": "refuse", "share": 0.2, "at": "0s" } }]);
+
+    let found = search("fresh", file, "");
+    let is_refuted = |row: &&Json| row["fresh_seeds"]["failing"] != json!([]);
+    let refuted: Vec<_> = rows(&found["remedies"]).iter().filter(is_refuted).collect();
+    assert!(!refuted.is_empty(), "{found:#}");
+    assert!(refuted.iter().all(|row| rows(&row["harms"]).contains(&json!("passes_by_chance"))), "{found:#}");
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_budget_ends_the_search_and_few_seeds_confirm_nothing() {
     let folder = Folder::new("why-budget").with("lost.json", REFUTED);
     let found = folder.document("why lost.json --runs 12", 1)["search"].take();

@@ -63,6 +63,8 @@ pub enum Regression {
     },
     /// A hunt refutes this check only with the change.
     Hunt(String),
+    /// A run that was made for the price refutes this check, which a hunt judges.
+    Refuted(String),
     Weakness(WeaknessId),
     Promise(String, Guarantee),
     /// The reader has this warning only for the changed file.

@@ -51,6 +51,8 @@ pub struct Row {
 pub struct SeedEvidence {
     /// The number of seeds under which the hypothesis holds.
     pub holding: u64,
+    /// The number of seeds under which it is refuted. The unchanged scenario fails those too, but by other checks than the first seed.
+    pub refuted: u64,
     /// The ids of the faults that have no effect under some seed. The edits give them `may_miss`.
     pub missed: Vec<String>,
     /// The seed that it was screened with, if the search ended before it had run the others.
@@ -124,10 +126,12 @@ pub enum Label {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Harm {
     DegradesAnswers,
-    /// A raised threshold or another timing fails under other seeds.
+    /// The changed scenario is refuted under some seed.
     PassesByChance,
-    /// A raised threshold or another timing fails under longer faults.
+    /// A raised threshold or another timing fails under longer faults, or those damage data.
     OutlastsFault,
+    /// A hunt, or another run with its faults, refutes the changed design.
+    FailsOtherFaults,
     OpensWeakness,
     BreaksExpectation,
     GivesUpPromise,
@@ -189,22 +193,29 @@ impl Row {
         harms.extend(self.regressions.iter().map(Harm::of_regression));
         harms.extend(self.loses_last_spare().then_some(Harm::OpensWeakness));
         harms.extend(self.replays.as_ref().and_then(ReplayEvidence::harm));
-
-        let only_waits = self.relies_on_timing || self.changes.iter().any(Change::raises_patience);
-        if only_waits && !self.validation.failing_seeds.is_empty() {
-            harms.push(Harm::PassesByChance);
-        }
-
-        // A new retry is the right answer to random loss even if a rare seed fails, but it can only wait out an outage. The same
-        // goes for a new hedge and a removed timeout.
-        if (only_waits || self.changes.iter().any(|change| change.keeps_trying))
-            && self.validation.fails_longer_faults()
-        {
-            harms.push(Harm::OutlastsFault);
-        }
+        harms.extend(self.refutations());
 
         harms.sort_unstable_by(|one, other| other.cmp(one));
         harms.dedup();
+        harms
+    }
+
+    /// Returns a harm for each kind of run that has refuted the change, so that no such row is called a remedy.
+    fn refutations(&self) -> Vec<Harm> {
+        let mut harms = Vec::new();
+        if !self.validation.failing_seeds.is_empty() || self.seeds.as_ref().is_some_and(|runs| runs.refuted > 0) {
+            harms.push(Harm::PassesByChance);
+        }
+        if self.hunt.as_ref().is_some_and(|hunt| hunt.result.found.is_some()) {
+            harms.push(Harm::FailsOtherFaults);
+        }
+
+        // An objective was chosen for the faults of its file, and the best design misses it if an outage is long enough. So that
+        // counts only against a change that waits for the fault to end, such as a longer timeout, a new retry or a new hedge.
+        let only_waits = self.relies_on_timing || self.changes.iter().any(|it| it.raises_patience() || it.keeps_trying);
+        if self.validation.longer.decided().is_some_and(|run| !run.holds && (only_waits || run.is_unsafe)) {
+            harms.push(Harm::OutlastsFault);
+        }
         harms
     }
 
@@ -267,6 +278,7 @@ impl Harm {
             Regression::Failures { .. } | Regression::Latency { .. } | Regression::Figure(_) => {
                 Self::HarmsHealthySystem
             }
+            Regression::Refuted(_) => Self::FailsOtherFaults,
             Regression::Expectation(_) => Self::BreaksExpectation,
             Regression::Damage { .. } | Regression::Hunt(_) => Self::DamagesData,
             Regression::Weakness(_) | Regression::Strained { .. } | Regression::Warning(_) => Self::OpensWeakness,
@@ -310,6 +322,36 @@ mod tests {
     use partita_check::{Figure, Subject};
 
     use super::*;
+    use crate::remedies::validation::{LongerFaults, LongerRun, LongerTest};
+
+    #[test]
+    fn a_row_that_one_of_its_runs_has_refuted_is_no_remedy() {
+        let seeds =
+            |refuted| Some(SeedEvidence { holding: 9, refuted, missed: Vec::new(), only_seed: None, unproven: None });
+        let hunt = |found| {
+            let result = HuntResult { seeds: 0..8, holding: 7, is_inconclusive: false, found };
+            Some(RowHunt { edits: Vec::new(), result })
+        };
+        let longer = |is_unsafe| {
+            let faults = LongerFaults { factor: 3, lengths: Vec::new(), edits: Vec::new() };
+            let longer = LongerTest::Decided(LongerRun { faults, seed: 1, holds: false, is_unsafe });
+            Validation { longer, ..Validation::default() }
+        };
+        let sound = || Row { is_confirmed: true, seeds: seeds(0), hunt: hunt(None), ..Row::default() };
+        assert_eq!(sound().label(), Label::Remedy);
+        assert_eq!(Row { validation: longer(false), ..sound() }.label(), Label::Remedy, "it only misses an objective");
+
+        let fresh = Validation { seeds: 20, failing_seeds: vec![12], ..Validation::default() };
+        for (row, harm) in [
+            (Row { validation: fresh, ..sound() }, Harm::PassesByChance),
+            (Row { seeds: seeds(1), ..sound() }, Harm::PassesByChance),
+            (Row { hunt: hunt(Some((7, Failure::of_safety("lost_writes")))), ..sound() }, Harm::FailsOtherFaults),
+            (Row { regressions: vec![Regression::Refuted("lost_writes".to_owned())], ..sound() }, Harm::FailsOtherFaults),
+            (Row { validation: longer(true), ..sound() }, Harm::OutlastsFault),
+        ] {
+            assert_eq!((row.label(), row.harms()), (Label::TradeOff, vec![harm]));
+        }
+    }
 
     #[test]
     fn refused_requests_are_a_harm_if_they_only_gain_time() {

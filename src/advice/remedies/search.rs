@@ -386,11 +386,12 @@ impl RemedySearch {
         let unproven = of_failing_seeds.find_map(|(_, run)| run.failed.first()).map(|(_, finding)| finding.clone());
 
         let holding = runs.iter().filter(|(_, run)| run.holds()).count() as u64;
+        let refuted = runs.iter().filter(|(_, run)| run.verdict.class().is_some()).count() as u64;
         let only_seed = (!has_all_seeds).then(|| runs[0].1.seed);
         Row {
             edits: [edits(&passed.candidate.changes), self.fault_edits(missed.keys().copied(), "may_miss")].concat(),
             is_confirmed: has_all_seeds && unproven.is_none() && self.baseline.failing() >= ENOUGH_SEEDS,
-            seeds: Some(SeedEvidence { holding, missed: missed.into_values().collect(), only_seed, unproven }),
+            seeds: Some(SeedEvidence { holding, refuted, missed: missed.into_values().collect(), only_seed, unproven }),
             ..passed.row.clone()
         }
     }

@@ -286,6 +286,8 @@ impl Outcome {
             None => 0.5,
             // A write that is late instead of lost is progress, however many there are.
             Some(was) if violates_safety(was) && check.1.is_refuted() && !violates_safety(&check.1) => 0.5,
+            // So is a limit that is met in an inconclusive run, as when the added capacity falls just short. A further step may hold.
+            Some(was) if was.is_refuted() && !check.1.is_refuted() && is_within_limit(&check.1) => 0.5,
             Some(was) => match (excess(was), excess(&check.1).filter(|_| check.1.is_refuted())) {
                 (Some(was), Some(is)) if was.is_infinite() && is.is_finite() => 0.5,
                 // A latency is infinite as long as too many requests get no answer, so their share tells the progress.
@@ -304,9 +306,11 @@ fn violates_safety(finding: &Finding) -> bool {
 
 /// Whether a share of operations meets its limit, but is too small a sample.
 fn lacks_only_operations(finding: &Finding) -> bool {
-    let is_within_limit =
-        finding.limit.zip(finding.measured).is_some_and(|(limit, it)| !limit.is_exceeded_by(it.value));
-    finding.lacks_operations && is_within_limit
+    finding.lacks_operations && is_within_limit(finding)
+}
+
+fn is_within_limit(finding: &Finding) -> bool {
+    finding.limit.zip(finding.measured).is_some_and(|(limit, it)| !limit.is_exceeded_by(it.value))
 }
 
 /// Whether a nemesis took effect in an unchanged run, and in none of the changed ones.

@@ -48,6 +48,8 @@ pub struct LongerRun {
     pub faults: LongerFaults,
     pub seed: u64,
     pub holds: bool,
+    /// Whether it violates safety or has a panic, which no length of a fault excuses.
+    pub is_unsafe: bool,
 }
 
 /// A version of a scenario whose faults last longer.

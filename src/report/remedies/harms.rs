@@ -22,6 +22,7 @@ pub(crate) const fn harm_names(harm: Harm) -> (&'static str, &'static str) {
         Harm::OpensWeakness => ("opens_weakness", "opens another weakness"),
         Harm::GivesUpPromise => ("gives_up_promise", "gives up a promise"),
         Harm::OutlastsFault => ("outlasts_fault", "only outlasts the fault"),
+        Harm::FailsOtherFaults => ("fails_other_faults", "fails under other faults"),
         Harm::PassesByChance => ("passes_by_chance", "fails under other seeds"),
         Harm::DegradesAnswers => ("degrades_answers", "degrades answers"),
     }
@@ -81,6 +82,7 @@ pub(crate) fn regression_words(regression: &Regression) -> String {
             before.failed
         ),
         Regression::Hunt(check) => format!("a hunt then refutes `{check}`"),
+        Regression::Refuted(check) => format!("a further run with the change refutes `{check}`"),
         Regression::Weakness(id) => format!("it opens {id}"),
         Regression::Promise(owner, guarantee) => loss_words(owner, *guarantee),
         Regression::Warning(says) => format!("`validate` then warns: {says}"),

@@ -72,7 +72,7 @@ fn row_document(found: &Remedies, row: &Row) -> Value {
 
 fn remedy_document(found: &Remedies, row: &Row) -> Value {
     let Validation { seeds: fresh, failing_seeds, longer } = &row.validation;
-    let longer = longer.decided().map(|LongerRun { faults, seed, holds }| {
+    let longer = longer.decided().map(|LongerRun { faults, seed, holds, .. }| {
         json!({ "factor": faults.factor, "edits": edits_document(&faults.edits), "seed": integer(*seed), "holds": holds })
     });
     let (seeds, holding) = match (&row.seeds, &row.hunt) {

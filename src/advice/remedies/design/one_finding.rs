@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::remedies::budget::{SearchBudget, SearchEnd};
-use crate::remedies::change::{Change, Edit, Versions};
+use crate::remedies::change::{Change, Edit, Versions, edits};
 use crate::remedies::driver::Search;
 use crate::remedies::result::{Judge, Remedies};
 use crate::remedies::row::{NearMiss, ReviewEvidence, Row};
@@ -153,10 +153,12 @@ fn under_more_seeds(
 
     let mut changes = row.changes.clone();
     changes.extend(of_scale.into_iter().map(|edit| Change { edit, ..row.changes[0].clone() }));
+    let tested_edits = edits(&changes);
     confirmation.test(changes);
     confirmation.run(bench.job.pool, &|_| bench.show(None));
 
-    match confirmation.result().remedies.into_iter().next() {
+    // The search may also have tried the changes with a companion, such as a spare standby. Those runs say nothing about this row.
+    match confirmation.result().remedies.into_iter().find(|it| edits(&it.changes) == tested_edits) {
         Some(tested) => Row {
             changes: row.changes,
             techniques: row.techniques,

@@ -91,6 +91,11 @@ pub(super) fn priced_row(design: &Design, mut row: Row, results: &[RunResult]) -
         |(strain, [before, after])| gate::under_strain(strain, before.outcome.as_ref()?, after.outcome.as_ref()?),
     ));
 
+    // These runs have other seeds than the replays, and the file's own faults, so they may show a failure that the hunt has missed.
+    let mut changed_runs = results.iter().skip(1).step_by(2);
+    let failure = changed_runs.find_map(|run| run.hunt.found.as_ref());
+    row.regressions.extend(failure.map(|(_, failure)| Regression::Refuted(failure.name())));
+
     row.replays.as_mut()?.price = Price { costs, ..Price::default() };
     Some(Row { is_confirmed: true, price: price_of(written)?, ..row })
 }

@@ -1,6 +1,6 @@
 //! The short hunts of the remedies for hand-written faults.
 //!
-//! The user has asked about those faults, so a failure under others only adds a line to its row, and moves it behind the rows that
+//! The user has asked about those faults, so a row that fails under others stays, as a trade-off behind the rows that
 //! pass. A hunt judges only the checks of data that the run refutes: a paused primary keeps its role even if it is rightly fenced.
 
 use std::sync::Arc;

@@ -1,5 +1,7 @@
 //! How each stage of the search takes the outcome of a run. Each function returns whether its stage goes on.
 
+use partita_check::Class;
+
 use crate::remedies::gate;
 use crate::remedies::merit::Passed;
 use crate::remedies::plan::{Candidate, is_of_figure};
@@ -149,7 +151,8 @@ impl RemedySearch {
         if let Some(faults) = longer.take() {
             validation.longer = match outcome {
                 Some(outcome) if is_refuted || outcome.holds() => {
-                    LongerTest::Decided(LongerRun { faults, seed: outcome.seed, holds: !is_refuted })
+                    let is_unsafe = matches!(outcome.verdict.class(), Some(Class::Safety | Class::Crash));
+                    LongerTest::Decided(LongerRun { faults, seed: outcome.seed, holds: !is_refuted, is_unsafe })
                 }
                 Some(_) => LongerTest::Inconclusive,
                 None => LongerTest::NotRun,
