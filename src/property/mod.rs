@@ -27,6 +27,7 @@
 //! | `PARTITA_TRACE` | the file for the trace of a failing run, as JSON lines |
 
 mod changed_design;
+mod doubts;
 mod environment;
 mod lost_failures;
 mod regressions;
@@ -51,6 +52,7 @@ use partita_report::{
 use partita_scenario::{Document, Exercises, FailureWithoutFaults, Needs, Provenance, Registry, Run, Scenario};
 
 use changed_design::TestedFile;
+use doubts::Doubts;
 use environment::Environment;
 use regressions::{Regressions, inform, warn};
 use runs::{play, screen, traced};
@@ -298,13 +300,14 @@ impl Property {
         }
 
         let held = tally.held;
+        let doubts = tally.doubts.text(WIDTH);
         match inconclusive {
             Some(case) if held == 0 => {
-                Err(format!("No run put the hypothesis to the test; the first has {}", case.story()?))
+                Err(format!("No run put the hypothesis to the test:\n{doubts}\nThe first has {}", case.story()?))
             }
             None if held == 0 => Err("There was nothing to run: no seeds, or PARTITA_CASES=0.".to_owned()),
             Some(case) if hunted.as_ref().is_some_and(|(_, hunt)| hunt.lacks_conclusive_runs()) => Err(format!(
-                "Only {held} of {} runs put the hypothesis to the test; the first that did not has {}",
+                "Only {held} of {} runs put the hypothesis to the test:\n{doubts}\nThe first that did not has {}",
                 held + tally.inconclusive,
                 case.story()?
             )),
@@ -314,7 +317,7 @@ impl Property {
                     if let Some(doubt) = scenario.doubt_about_hunt() {
                         return Err(doubt);
                     }
-                    let table = HuntReport { scenario, hunt }.table(WIDTH);
+                    let table = HuntReport { scenario, hunt }.table(WIDTH) + &doubts;
                     inform(&format!(
                         "{}: no failure in {}
 {}",
@@ -359,6 +362,7 @@ struct CaseTally {
     inconclusive: u64,
     caveats: Caveats,
     exercises: Exercises,
+    doubts: Doubts,
 }
 
 impl CaseTally {
@@ -371,14 +375,20 @@ impl CaseTally {
         self.inconclusive += u64::from(!has_held);
         self.exercises.merge(run.exercises.clone());
         self.caveats.merge(Caveats::of(run));
+        if !has_held {
+            self.doubts.add(run);
+        }
     }
 
     /// Returns the reasons why a test that passes proves less than it seems to.
     fn warnings(&self) -> Vec<String> {
         let (all, mut warnings) = (self.held + self.inconclusive, self.caveats.warnings(false));
         if self.inconclusive * Self::USUALLY_INCONCLUSIVE > all {
-            warnings
-                .push(format!("only {} of {all} runs tested the hypothesis; the others are inconclusive", self.held));
+            warnings.push(format!(
+                "only {} of {all} runs tested the hypothesis; the others are inconclusive:\n{}",
+                self.held,
+                self.doubts.text(WIDTH).trim_end()
+            ));
         }
         warnings
     }
