@@ -16,9 +16,12 @@ use partita_explore::origin::{FoundBy, Origin};
 use partita_explore::{CorpusEntry, Hunt, Shrunk, recheck, repeat_in_full};
 use partita_kernel::Span;
 use partita_report::{
-    HuntReport, WithoutFaultsReport, explanation_of_check, failed_story, integer, other_run_note, shell_word, shrunk_steps, wrap,
+    HuntReport, WithoutFaultsReport, explanation_of_check, failed_story, integer, other_run_note, shell_word,
+    shrunk_steps, wrap,
 };
-use partita_scenario::{Document, FailureWithoutFaults, Needs, Registry, Run, RunError, RunOptions, SIMULATION_REVISION, Scenario};
+use partita_scenario::{
+    Document, FailureWithoutFaults, Needs, Registry, Run, RunError, RunOptions, SIMULATION_REVISION, Scenario,
+};
 
 use super::destinations::{self, Destination};
 use super::ending::{INTERRUPTED, TimeLimit, interrupted, never_cancelled};
@@ -586,9 +589,10 @@ impl HuntOutcome<'_> {
 
     fn document(&self, program: &str) -> Value {
         let HuntReport { scenario, hunt } = self.report;
-        let without_faults = self.without_faults.as_ref().map(|failure| {
-            WithoutFaultsReport(failure).document(&self.arguments.run_of_same_file(program, failure))
-        });
+        let without_faults = self
+            .without_faults
+            .as_ref()
+            .map(|failure| WithoutFaultsReport(failure).document(&self.arguments.run_of_same_file(program, failure)));
         let failure = self.catch.as_ref().zip(hunt.found.as_ref()).map(|(catch, (seed, failure))| {
             let shrunk = catch.shrunk.as_ref().map(|Shrunk { after, runs, run, .. }| {
                 json!({ "seed": integer(run.seed), "runs": runs, "faults": after.faults + after.messages, "operations": after.operations })

@@ -54,7 +54,12 @@ impl Doubts {
         let mut text = String::new();
         for Doubt { check, runs, first_seed, first_explanation, .. } in explained {
             let runs = counted(*runs, "run");
-            wrap(&mut text, &format!("{check} in {runs}, as under seed {first_seed}: {first_explanation}"), "  ", width);
+            wrap(
+                &mut text,
+                &format!("{check} in {runs}, as under seed {first_seed}: {first_explanation}"),
+                "  ",
+                width,
+            );
         }
         if !others.is_empty() {
             let runs: u64 = others.iter().map(|doubt| doubt.runs).sum();

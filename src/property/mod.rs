@@ -47,7 +47,8 @@ use partita_check::{Verdict, counted};
 use partita_explore::origin::{FoundBy, Origin};
 use partita_explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
 use partita_report::{
-    Caveats, HuntReport, Selection, TraceFile, WithoutFaultsReport, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
+    Caveats, HuntReport, Selection, TraceFile, WithoutFaultsReport, failed_story, other_run_note, shell_word,
+    shrunk_steps, shrunk_story,
 };
 use partita_scenario::{Document, Exercises, FailureWithoutFaults, Needs, Provenance, Registry, Run, Scenario};
 
@@ -571,7 +572,10 @@ impl Tester<'_> {
 
         let again = self.again(seed);
         let trace = self.write_trace(&failure.scenario, failure.run.seed)?;
-        Ok(format!("{head}\n\n{}\nagain:    {again}\nlook:     PARTITA_TRACE=trace.jsonl {again}\n{trace}", report.text(WIDTH)))
+        Ok(format!(
+            "{head}\n\n{}\nagain:    {again}\nlook:     PARTITA_TRACE=trace.jsonl {again}\n{trace}",
+            report.text(WIDTH)
+        ))
     }
 
     /// Returns the property's error message for a run, or an empty string.

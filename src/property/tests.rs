@@ -56,10 +56,14 @@ fn a_test_that_passes_warns_of_omissions_and_of_many_inconclusive_runs() {
     };
     assert_eq!(warnings(&[&inconclusive]), "");
     assert!(warnings(&[&inconclusive; 2]).starts_with("only 9 of 11 runs tested the hypothesis"));
-    assert!(warnings(&[&inconclusive; 2]).contains("hypothesis in 2 runs, as under seed 1: The scenario has no expectation"));
+    assert!(
+        warnings(&[&inconclusive; 2])
+            .contains("hypothesis in 2 runs, as under seed 1: The scenario has no expectation")
+    );
 
     // The run has about 40 operations, and 99.9% needs 1,000.
-    let too_few = run(&[("/hypothesis/always", r#"[{ "availability": { "at_least": "99.9%" } }]"#), ("/faults", "[]")]);
+    let too_few =
+        run(&[("/hypothesis/always", r#"[{ "availability": { "at_least": "99.9%" } }]"#), ("/faults", "[]")]);
     let mixed = warnings(&[&inconclusive, &too_few, &too_few]);
     let places = ["availability in 2 runs", "hypothesis in 1 run"].map(|reason| mixed.find(reason));
     assert!(places[0].is_some() && places[0] < places[1], "{mixed}");

@@ -48,7 +48,10 @@ fn assert_refuted(folder: &Folder, options: &str, check: &str) -> Json {
     let command = report["without_faults"]["command"].as_str().expect("a command").replace('\'', "");
     let arguments = &command[command.find(" run ").expect("it runs the file") + 1..];
     if cfg!(unix) {
-        assert_says(&folder.run(&format!("{arguments} --no-why"), 1).stdout, check.split(':').next().expect("a name"));
+        assert_says(
+            &folder.run(&format!("{arguments} --no-why"), 1).stdout,
+            check.split(':').next().expect("a name"),
+        );
     }
     report
 }
@@ -77,7 +80,8 @@ fn a_hunt_reports_the_failure_and_still_searches() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn before_counts_as_always_and_the_other_phases_do_not() {
-    let mut file = behind_handler(json!({ "single": {} }), json!({ "before": p99("10ms"), "always": ["lost_writes"] }));
+    let mut file =
+        behind_handler(json!({ "single": {} }), json!({ "before": p99("10ms"), "always": ["lost_writes"] }));
     file["faults"] = json!([{ "crash": { "where": ["db-0"], "at": "2s", "for": "100ms" } }]);
     assert_refuted(&folder("before", &file), "", "latency");
 

@@ -36,6 +36,7 @@ fn an_added_expectation_changes_no_digest_and_no_other_check() {
             json!({ "latency": { "at_most": "200ms" } }),
             json!({ "attempts": { "at_most": 1.5 } }),
             json!({ "busy": { "at_most": "50%" } }),
+            json!({ "busy": { "at_most": "50%", "each": false } }),
             json!({ "waiting": { "at_most": 3 } }),
             json!({ "waited": { "at_most": "100ms" } }),
             json!({ "wasted": { "at_most": "5%" } }),

@@ -2,17 +2,16 @@
 //!
 //! The expected values come from the same operations in a run that lasts beyond all their work, and from the history itself.
 
-use std::collections::BTreeSet;
-
 use partita::scenario::Run;
 use partita_check::{Figure, Quantity, Subject, Verdict};
 use partita_kernel::{Draw, Span, SplitMix64, Time};
 use partita_scenario::scripted;
-use serde_json::{Map, Value as Json, json};
+use partita_scenario::settings::design::ServiceFacts;
+use serde_json::{Value as Json, json};
 
 use super::cases::for_a_sample;
 use super::open_work::{COUNTS_OF_WORK, contradicts, general_system, seconds};
-use super::{duration_millis, each_with, for_all, for_all_from, run, shared};
+use super::{duration_millis, each_with, for_all, for_all_from, read, run, shared};
 
 /// The figures besides the counts of work that silence must not change.
 const OTHER_FIGURES: [&str; 8] = [
@@ -106,22 +105,18 @@ fn background_system(case: u64) -> Json {
 }
 
 /// Returns whether the calls of a health probe can reach the service, directly or through other services.
-fn is_called_by_probes(services: &Map<String, Json>, service: &str) -> bool {
-    let mut pending: Vec<_> = services.values().map(|it| it["handler"]["health"].to_string()).collect();
-    let mut reached = BTreeSet::new();
-    while let Some(settings) = pending.pop() {
-        let named = services.iter().filter(|(name, _)| settings.contains(&format!("\"{name}\"")));
-        pending.extend(named.filter(|&(name, _)| reached.insert(name.as_str())).map(|(_, it)| it.to_string()));
-    }
-    reached.contains(service)
+fn is_called_by_probes(services: &[ServiceFacts], service: &str) -> bool {
+    let Some(facts) = services.iter().find(|it| it.name == service) else { return false };
+    let is_on_route = |name: &str| name == service || facts.upstream.iter().any(|&it| services[it].name == name);
+    services.iter().flat_map(|it| it.declaration.probe_calls()).any(|call| is_on_route(&call.service))
 }
 
 /// During the silence, probes go on computing and calling, unread messages age, and idle consumers are removed.
-fn changes_when_idle(file: &Json, figure: &Figure) -> bool {
+fn changes_when_idle(file: &Json, facts: &[ServiceFacts], figure: &Figure) -> bool {
     let Subject::Service(service) = &figure.subject else { return false };
     let services = file["services"].as_object().expect("a map");
     let settings = &file["services"][service];
-    let is_probed = is_called_by_probes(services, service);
+    let is_probed = is_called_by_probes(facts, service);
     let probes = settings["handler"]["health"].to_string();
     let has_active_probes = probes.contains("\"work\"") || probes.contains("\"call\"");
     let has_workers = services.values().any(|it| it["handler"]["from"]["queue"] == service.as_str());
@@ -153,8 +148,9 @@ fn silence_changes_nothing(file: &Json, silence: Span) -> bool {
     }
 
     assert_eq!(short.load_operations(), long.load_operations());
+    let facts = read(&file).design_facts().services;
     let is_compared = |name| COUNTS_OF_WORK.contains(&name) || OTHER_FIGURES.contains(&name);
-    for figure in short.figures.iter().filter(|it| is_compared(it.name) && !changes_when_idle(&file, it)) {
+    for figure in short.figures.iter().filter(|it| is_compared(it.name) && !changes_when_idle(&file, &facts, it)) {
         let same = long.figures.iter().find(|it| (it.name, &it.subject) == (figure.name, &figure.subject));
         assert!(long.figures.contains(figure), "{figure:?} becomes {same:?}");
     }

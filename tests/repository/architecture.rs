@@ -199,6 +199,16 @@ fn files_use_each_other_in_one_direction() {
     assert!(wrong.is_empty(), "these files use each other in a circle:\n{}", wrong.join("\n"));
 }
 
+/// The rule that decides a verdict has to be readable without any checker.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn findings_are_in_no_circle_with_the_checkers() {
+    let circles = Files::new(sources().iter().map(|source| (&source.place, &source.code))).circles();
+    let wrong: Vec<_> =
+        circles.iter().filter(|circle| circle.iter().any(|file| file.starts_with("check/finding"))).collect();
+    assert!(wrong.is_empty(), "{wrong:?}");
+}
+
 #[test]
 fn circles_are_found_through_exports() {
     let check = |files: &[(&str, &str)], expected: &[&str]| {

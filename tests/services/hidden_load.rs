@@ -124,7 +124,7 @@ fn a_message_waits_unless_a_live_worker_has_it() {
 
 /// `api-0` works for 20% of the time, and `api-1` for 60%.
 #[test]
-fn busy_names_a_replica_above_the_limit_and_each_judges_it() {
+fn busy_judges_each_replica_and_a_mean_names_those_above_the_limit() {
     let services = json!({ "api": { "handler": { "replicas": 2, "steps": [{ "work": "4ms" }] } } });
     let judge = |busy: Json| {
         let parts = json!({
@@ -135,19 +135,19 @@ fn busy_names_a_replica_above_the_limit_and_each_judges_it() {
         let run = run(&services, &parts);
         check(&run, "busy:api").finding.clone()
     };
-    let mean = judge(json!({ "at_most": "50%" }));
+    let mean = judge(json!({ "at_most": "50%", "each": false }));
     let [omission] = &mean.not_judged[..] else { panic!("{mean:?}") };
     assert_eq!((mean.verdict, mean.observed.to_string()), (Verdict::Holds, "40%".into()));
     assert_eq!((omission.reason.name(), omission.count, omission.could_change_verdict), ("busy_replica", 1, true));
     assert!(omission.words.to_string().contains("api-1 at 60%"), "{}", omission.words);
-    assert_eq!(judge(json!({ "at_most": "60%" })).not_judged, []);
-    assert!(!judge(json!({ "at_most": "30%" })).not_judged[0].could_change_verdict);
+    assert_eq!(judge(json!({ "at_most": "60%", "each": false })).not_judged, []);
+    assert!(!judge(json!({ "at_most": "30%", "each": false })).not_judged[0].could_change_verdict);
 
-    let each = judge(json!({ "at_most": "50%", "each": true }));
+    let each = judge(json!({ "at_most": "50%" }));
     assert!(each.is_refuted() && each.observed.to_string() == "60%");
     assert_says(&each.explanation.to_string(), &["api-1"]);
     assert_eq!(judge(json!({ "at_most": "60%", "each": true })).verdict, Verdict::Holds);
-    assert_eq!(judge(json!({ "at_most": "50%", "each": false })), mean);
+    assert_eq!(judge(json!({ "at_most": "50%", "each": true })), each);
 }
 
 /// Ten requests of 80 ms arrive in the first second, which is 80% of it and 16% of five seconds. `monitor` goes on, but calls `db`.

@@ -24,6 +24,7 @@ mod hits;
 mod hops;
 mod idle_workers;
 mod keepalive;
+mod lasting_load;
 mod late_keys;
 mod load;
 mod locks;

@@ -212,7 +212,8 @@ impl Row {
 
         // An objective was chosen for the faults of its file, and the best design misses it if an outage is long enough. So that
         // counts only against a change that waits for the fault to end, such as a longer timeout, a new retry or a new hedge.
-        let only_waits = self.relies_on_timing || self.changes.iter().any(|it| it.raises_patience() || it.keeps_trying);
+        let only_waits =
+            self.relies_on_timing || self.changes.iter().any(|it| it.raises_patience() || it.keeps_trying);
         if self.validation.longer.decided().is_some_and(|run| !run.holds && (only_waits || run.is_unsafe)) {
             harms.push(Harm::OutlastsFault);
         }
@@ -339,14 +340,21 @@ mod tests {
         };
         let sound = || Row { is_confirmed: true, seeds: seeds(0), hunt: hunt(None), ..Row::default() };
         assert_eq!(sound().label(), Label::Remedy);
-        assert_eq!(Row { validation: longer(false), ..sound() }.label(), Label::Remedy, "it only misses an objective");
+        assert_eq!(
+            Row { validation: longer(false), ..sound() }.label(),
+            Label::Remedy,
+            "it only misses an objective"
+        );
 
         let fresh = Validation { seeds: 20, failing_seeds: vec![12], ..Validation::default() };
         for (row, harm) in [
             (Row { validation: fresh, ..sound() }, Harm::PassesByChance),
             (Row { seeds: seeds(1), ..sound() }, Harm::PassesByChance),
             (Row { hunt: hunt(Some((7, Failure::of_safety("lost_writes")))), ..sound() }, Harm::FailsOtherFaults),
-            (Row { regressions: vec![Regression::Refuted("lost_writes".to_owned())], ..sound() }, Harm::FailsOtherFaults),
+            (
+                Row { regressions: vec![Regression::Refuted("lost_writes".to_owned())], ..sound() },
+                Harm::FailsOtherFaults,
+            ),
             (Row { validation: longer(true), ..sound() }, Harm::OutlastsFault),
         ] {
             assert_eq!((row.label(), row.harms()), (Label::TradeOff, vec![harm]));

@@ -391,7 +391,13 @@ impl RemedySearch {
         Row {
             edits: [edits(&passed.candidate.changes), self.fault_edits(missed.keys().copied(), "may_miss")].concat(),
             is_confirmed: has_all_seeds && unproven.is_none() && self.baseline.failing() >= ENOUGH_SEEDS,
-            seeds: Some(SeedEvidence { holding, refuted, missed: missed.into_values().collect(), only_seed, unproven }),
+            seeds: Some(SeedEvidence {
+                holding,
+                refuted,
+                missed: missed.into_values().collect(),
+                only_seed,
+                unproven,
+            }),
             ..passed.row.clone()
         }
     }

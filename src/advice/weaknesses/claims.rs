@@ -103,9 +103,15 @@ fn redundancy(control: &Control, experiment: &Experiment) -> Option<(Mechanism, 
         (Mode::ReplicaDown, _) => Mechanism::Down,
         (Mode::ReplicaHang, Some(service)) if is_defended(service, Mode::ReplicaHang) => Mechanism::Hang,
         (Mode::ReplicaCut, Some(service)) if is_defended(service, Mode::ReplicaCut) => Mechanism::Cut,
-        (Mode::ReplicaHang | Mode::ReplicaCut | Mode::ReplicaErrors | Mode::ReplicaSlow | Mode::ReplicaLag | Mode::FollowerHang, _) => {
-            Mechanism::BadReplica
-        }
+        (
+            Mode::ReplicaHang
+            | Mode::ReplicaCut
+            | Mode::ReplicaErrors
+            | Mode::ReplicaSlow
+            | Mode::ReplicaLag
+            | Mode::FollowerHang,
+            _,
+        ) => Mechanism::BadReplica,
         (Mode::ReplicaFlaky, _) => Mechanism::FlakyReplica,
         (Mode::FollowerDown, _) => Mechanism::Follower,
         (Mode::ZoneDown, _) => Mechanism::Zone,

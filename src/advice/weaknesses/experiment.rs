@@ -211,7 +211,13 @@ impl Mode {
         self.pauses_nodes()
             || matches!(
                 self,
-                Self::Stall | Self::HalfOpen | Self::PowerLoss | Self::Cut | Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut
+                Self::Stall
+                    | Self::HalfOpen
+                    | Self::PowerLoss
+                    | Self::Cut
+                    | Self::ReplicaCut
+                    | Self::FollowerCut
+                    | Self::ZoneCut
             )
     }
 

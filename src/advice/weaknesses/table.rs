@@ -128,7 +128,8 @@ impl Table<'_> {
         }
 
         // After a hang or a cut, each waiting call still gets its answer. After a lost connection, only a timeout frees its worker.
-        if service.waits.has_unlimited_call && !service.declaration.is_program && !has_processes(self.control.facts()) {
+        if service.waits.has_unlimited_call && !service.declaration.is_program && !has_processes(self.control.facts())
+        {
             self.add_for(index, Mode::HalfOpen, Target::Whole, Strength::Full);
         }
 
@@ -203,7 +204,12 @@ impl Table<'_> {
             }
 
             // Late answers fail no call and no probe, so nothing that counts failures avoids this replica.
-            self.add_for(index, Mode::ReplicaLag, target.clone(), Strength::Time(slow_delay(service).min(REPLICA_LAG)));
+            self.add_for(
+                index,
+                Mode::ReplicaLag,
+                target.clone(),
+                Strength::Time(slow_delay(service).min(REPLICA_LAG)),
+            );
 
             let busy = self.control.busy(index);
             if busy >= 0.01 {

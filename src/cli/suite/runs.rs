@@ -151,7 +151,14 @@ fn run_one(scenario: &Scenario, seed: u64, is_first: bool) -> Result<SeedResult,
     let (run, elapsed) = quietly(|| scenario.measure(seed))?;
     let is_unjudged = run.verdict == Verdict::Holds && scenario.doubt_about_hunt().is_some();
     let actual = if is_unjudged { Verdict::Inconclusive } else { run.verdict };
-    let verdict = CaseVerdict { expected: scenario.expected_verdict(), actual, seed, alike: 1, runs: 1, is_without_faults: false };
+    let verdict = CaseVerdict {
+        expected: scenario.expected_verdict(),
+        actual,
+        seed,
+        alike: 1,
+        runs: 1,
+        is_without_faults: false,
+    };
     Ok(SeedResult { verdict, caveats: Caveats::of(&run), elapsed: time_without_faults + elapsed, without_faults })
 }
 
@@ -175,7 +182,8 @@ fn conclude(
             } else {
                 details = explain((names, index), scenario, verdict.seed, settings);
             }
-            details.extend(progress.without_faults.iter().map(|it| explain_without_faults(&names[index], it, settings)));
+            details
+                .extend(progress.without_faults.iter().map(|it| explain_without_faults(&names[index], it, settings)));
             (CaseStatus::Failed, details)
         }
     };
@@ -253,8 +261,14 @@ mod tests {
         let mut runs = [(0, Verdict::Holds), (1, late), (2, wrong), (3, Verdict::Inconclusive), (4, wrong)];
         for _ in 0..runs.len() {
             runs.rotate_left(1);
-            let of =
-                |(seed, actual)| CaseVerdict { expected: ExpectedVerdict::Holds, actual, seed, alike: 1, runs: 1, is_without_faults: false };
+            let of = |(seed, actual)| CaseVerdict {
+                expected: ExpectedVerdict::Holds,
+                actual,
+                seed,
+                alike: 1,
+                runs: 1,
+                is_without_faults: false,
+            };
             let all = runs.map(of).into_iter().reduce(worst).expect("there are runs");
             assert_eq!((all.actual, all.seed, all.alike, all.runs), (wrong, 2, 2, 5));
         }

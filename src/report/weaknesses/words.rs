@@ -119,7 +119,9 @@ pub(super) fn fault(experiment: &Experiment) -> String {
         }
         Mode::PowerLoss => format!("{subject} is without power"),
         Mode::Empty => format!("{subject} restarts empty"),
-        Mode::Slow | Mode::Lag | Mode::ReplicaLag | Mode::SlowEndpoint => format!("{subject} answers {strength} later than usual"),
+        Mode::Slow | Mode::Lag | Mode::ReplicaLag | Mode::SlowEndpoint => {
+            format!("{subject} answers {strength} later than usual")
+        }
         Mode::Stall => format!("{subject} passes its probes but stops answering"),
         Mode::Cut => format!("no call reaches {subject}"),
         Mode::Resets => format!("a fifth of the calls to {subject} are reset"),

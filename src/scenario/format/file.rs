@@ -14,8 +14,8 @@ use crate::model::scenario::Scenario;
 use crate::model::variation::Varied;
 use crate::reader::document::{Document, StoredForm};
 use crate::reader::parameter_schema::with_references;
-use crate::reader::tree::TreeValue;
 use crate::reader::problem::{Place, Problem, Problems};
+use crate::reader::tree::TreeValue;
 
 impl Scenario {
     /// Parses a scenario. `name` is the file name in error messages.

@@ -46,8 +46,14 @@ pub(super) fn explain_run<'r>(
         let own = run.scenario.context.cleared_faults.get(&check).and_then(|cleared| Explainer::new(run, cleared));
         explain(run, services, own.as_ref().or(explainer.as_ref()), judged)
     });
-    let mut explained =
-        Explained { checks: checks.collect(), expectations, audit, exercises, mistakes: mistakes(run), ..Explained::default() };
+    let mut explained = Explained {
+        checks: checks.collect(),
+        expectations,
+        audit,
+        exercises,
+        mistakes: mistakes(run),
+        ..Explained::default()
+    };
 
     if needs.explanations {
         let checks = &explained.checks;

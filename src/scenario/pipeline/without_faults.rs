@@ -167,7 +167,8 @@ impl Scenario {
     /// The whole run moves, and so keeps its warm-up and its length. But a schedule, a log or a script names its own instants, so with
     /// one of those the run only loses its beginning.
     fn edits_to_start_at(&self, start: Span) -> Option<Vec<Edit>> {
-        let all_arrivals = || self.clients.iter().map(|it| (&it.name, &self.resolved["clients"][&it.name]["arrivals"]));
+        let all_arrivals =
+            || self.clients.iter().map(|it| (&it.name, &self.resolved["clients"][&it.name]["arrivals"]));
         let can_move = all_arrivals()
             .all(|(_, arrivals)| ["poisson", "constant", "batch", "closed"].iter().any(|it| !arrivals[it].is_null()));
         let shift = if can_move { start } else { Span::ZERO };
