@@ -280,8 +280,8 @@ impl HuntArguments {
     /// Returns the command that repeats a run without faults.
     fn run_of_same_file(&self, program: &str, failure: &FailureWithoutFaults) -> String {
         let name = if self.design { format!("{}#{}", self.scenario, files::DESIGN) } else { self.scenario.clone() };
-        let changes = self.changes.iter().flat_map(|change| ["--set", change]);
         let options = WithoutFaultsReport(failure).options();
+        let changes = self.changes.iter().flat_map(|change| ["--set", change]);
         self.typed([program, "run", &name].into_iter().chain(changes).chain(options.iter().map(String::as_str)))
     }
 

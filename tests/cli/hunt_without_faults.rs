@@ -50,7 +50,7 @@ fn assert_refuted(folder: &Folder, options: &str, check: &str) -> Json {
     if cfg!(unix) {
         assert_says(
             &folder.run(&format!("{arguments} --no-why"), 1).stdout,
-            check.split(':').next().expect("a name"),
+            &[check.split(':').next().expect("a name")],
         );
     }
     report
@@ -66,7 +66,7 @@ fn a_hunt_reports_the_failure_and_still_searches() {
 
     let text = folder.run("hunt a.json --seeds 0..2", 1).stdout;
     assert!(text.starts_with("REFUTED") && !text.contains("HOLDS"), "{text}");
-    assert_says(&text, "see:      partita run a.json\n");
+    assert_says(&text, &["see:      partita run a.json\n"]);
 
     // A value that is cached for 500ms is never 1s old.
     let report = folder.document(r#"hunt a.json --seeds 0..2 --set /services/edge/cache/ttl="500ms""#, 0);
@@ -141,8 +141,8 @@ fn a_suite_and_a_property_test_fail_too() {
 
     let case = &folder.document("suite a.json --seeds 0..2 --junit report.xml", 1)["scenarios"][0];
     assert_eq!((&case["verdict"], &case["without_faults"]), (&json!("refuted"), &json!(true)));
-    assert_says(&folder.read("report.xml"), "without faults; expected holds");
-    assert_says(&folder.read("report.xml"), "partita run a.json --set /swarm=null");
+    assert_says(&folder.read("report.xml"), &["without faults; expected holds"]);
+    assert_says(&folder.read("report.xml"), &["partita run a.json --set /swarm=null"]);
     folder.run("run a.json --set /swarm=null --no-why", 1);
 
     let hunt = |ttl: &str| {
@@ -150,6 +150,6 @@ fn a_suite_and_a_property_test_fail_too() {
         property.set("/services/edge/cache/ttl", ttl).hunt_file(folder.path("a.json"), 0..2);
     };
     let story = catch_unwind(std::panic::AssertUnwindSafe(|| hunt("\"5s\""))).expect_err("it fails");
-    assert_says(story.downcast_ref::<String>().expect("a text"), "The design fails without any fault.");
+    assert_says(story.downcast_ref::<String>().expect("a text"), &["The design fails without any fault."]);
     hunt("\"500ms\"");
 }
