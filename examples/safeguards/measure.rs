@@ -105,7 +105,7 @@ impl<'a> Broken<'a> {
             let start = processor_seconds();
             let run = self.scenario.measure(seed).map_err(|error| error.to_string())?;
             seconds += processor_seconds() - start;
-            events += run.events + run.epilogue_events;
+            events += run.events + run.facts.epilogue_events;
 
             failures += u64::from(run.verdict.class().is_some() && self.failed_check(seed)?.is_some());
             seed += 1;

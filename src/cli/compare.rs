@@ -96,7 +96,7 @@ pub(super) fn both(
             output.hint(&format!("interrupted in {letter}: {}", how_far(run.simulated, scenario.duration)));
             return Ok(INTERRUPTED);
         }
-        run.missing_records.iter().for_each(|note| output.hint(&format!("note on {letter}: {note}")));
+        run.records.missing_records.iter().for_each(|note| output.hint(&format!("note on {letter}: {note}")));
         runs.push(run);
     }
     let side = |name, scenario, run| Side { name, scenario, run };

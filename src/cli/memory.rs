@@ -73,5 +73,5 @@ pub(super) fn run_within_limit(
 
 /// Prints the notes on the records that a run has left out.
 pub(super) fn tell_missing_records(run: &Run, output: &mut Output<'_>) {
-    run.missing_records.iter().for_each(|note| output.hint(&format!("note: {note}")));
+    run.records.missing_records.iter().for_each(|note| output.hint(&format!("note: {note}")));
 }

@@ -109,7 +109,7 @@ pub(super) fn run(registry: &Registry, arguments: &RunArguments, output: &mut Ou
         output.hint("the second run agreed in digest, verdict, history, metrics and final state");
 
         // The excerpt of that check has the start of the run, and no charts.
-        if run.trace_window.is_none() {
+        if run.records.trace_window.is_none() {
             return Ok(finish(registry, files, &run, None, output));
         }
     }
@@ -133,7 +133,7 @@ pub(super) fn run(registry: &Registry, arguments: &RunArguments, output: &mut Ou
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
     if wants_trace && !needs.has_trace() && !is_interrupted() {
         // Traces are recorded only on demand, so repeat the run with tracing. Determinism makes it the same run.
-        let missing = &run.missing_records;
+        let missing = &run.records.missing_records;
         let (mut traced, _) =
             watched(&scenario, seed, Needs { export: true, requests: missing.is_empty(), ..needs })?;
         missing.iter().for_each(|note| traced.note_missing_record(note.clone()));

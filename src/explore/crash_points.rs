@@ -88,7 +88,7 @@ pub fn crash_points(
     see: &mut dyn FnMut(&Run),
 ) -> Result<CrashPoints, CrashPointsError> {
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true })).map_err(CrashPointsError::Run)?;
-    if run.trace_window.is_some() {
+    if run.records.trace_window.is_some() {
         return Err(CrashPointsError::TraceTooLarge);
     }
 
@@ -168,7 +168,7 @@ fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usi
 /// make for it.
 fn calls_for(run: &Run, place: usize) -> BTreeSet<u64> {
     let (history, mut calls) = (run.history(), BTreeSet::new());
-    let Some(trees) = run.spans.as_ref() else { return calls };
+    let Some(trees) = run.records.spans.as_ref() else { return calls };
     let operation = &history.operations[place];
     let mut open = Vec::from_iter(trees.roots_of(&history.clients[operation.client as usize])(operation.number));
     while let Some(span) = open.pop() {
@@ -180,7 +180,8 @@ fn calls_for(run: &Run, place: usize) -> BTreeSet<u64> {
 
 /// Whether a call passes a request on, and is not the acknowledgement of a message or the upkeep of a cache.
 fn is_for_request(run: &Run, call: u64) -> bool {
-    let request = usize::try_from(call).ok().and_then(|call| run.exchanges.get(call)).map(|call| &call.asked.0);
+    let request =
+        usize::try_from(call).ok().and_then(|call| run.records.exchanges.get(call)).map(|call| &call.asked.0);
     !matches!(request, Some(Request::Acknowledge { .. } | Request::Fill { .. } | Request::Forget { .. }))
 }
 
@@ -190,7 +191,7 @@ fn steps(run: &Run, place: usize) -> Vec<(Time, NodeId, String)> {
     let operation = &run.history().operations[place];
     let calls = calls_for(run, place);
     let ends = calls.iter().filter_map(|&number| {
-        let (end, _) = run.exchanges.get(usize::try_from(number).ok()?)?.ended.as_ref()?;
+        let (end, _) = run.records.exchanges.get(usize::try_from(number).ok()?)?.ended.as_ref()?;
         Some(*end)
     });
     let done = ends.fold(operation.completed, Time::max);

@@ -64,8 +64,8 @@ impl Hunt {
     /// Only a few seeds keep an expectation of those, with a load that suits it.
     pub fn failure_of(run: &Run) -> Option<Failure> {
         let is_wanted = matches!(run.verdict.class()?, Class::Safety | Class::Crash | Class::Liveness)
-            || run.only_reorders_tasks
-            || run.judges_recovery;
+            || run.facts.only_reorders_tasks
+            || run.facts.judges_recovery;
         Failure::of_run(run).filter(|_| is_wanted)
     }
 
@@ -173,10 +173,10 @@ impl Hunt {
         let is_inconclusive = failure.is_none() && !run.holds_as_far_as_exercised();
         let is_partial = run.verdict == Verdict::Holds && run.checks_with_decisive_omissions().next().is_some();
         let of_hypothesis = run.expectations.iter().map(|(_, count)| count).sum();
-        let judged_under_faults = if run.only_reorders_tasks { 0 } else { of_hypothesis };
+        let judged_under_faults = if run.facts.only_reorders_tasks { 0 } else { of_hypothesis };
 
-        let mut sites = BTreeMap::from_iter(run.sites.all.iter().map(|site| (site.clone(), 0)));
-        for hit in run.sites.of_faults.values() {
+        let mut sites = BTreeMap::from_iter(run.facts.sites.all.iter().map(|site| (site.clone(), 0)));
+        for hit in run.facts.sites.of_faults.values() {
             *sites.entry(hit.site.clone()).or_default() += 1;
         }
 
@@ -186,18 +186,18 @@ impl Hunt {
             fingerprint: failure.is_some().then(|| Box::new(Fingerprint::of_figures(run))),
             sites,
             system_calls: run.processes.system_calls,
-            events: run.events + run.epilogue_events + run.exposure.walk_events,
+            events: run.events + run.facts.epilogue_events + run.facts.exposure.walk_events,
             inconclusive: is_inconclusive.into(),
             inconclusive_seed: is_inconclusive.then_some(run.seed),
             is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),
             has_unexplained_failure: run.has_unexplained_failure(),
             assertion_goals: goals.map(|(message, assertion)| (message.clone(), assertion.is_met)).collect(),
-            exercises: run.exercises.clone(),
+            exercises: run.facts.exercises.clone(),
             has_nothing_to_check: false,
             partly_judged: is_partial.into(),
-            exposure: run.exposure,
+            exposure: run.facts.exposure,
             checks: run.checks.iter().take(judged_under_faults).map(|check| check.name.clone()).collect(),
-            reached: run.covered.paths.clone(),
+            reached: run.facts.covered.paths.clone(),
             found: failure.map(|failure| (run.seed, failure)),
         }
     }

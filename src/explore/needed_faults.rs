@@ -117,7 +117,7 @@ impl FaultSearch {
         let resolved = if targets.is_empty() { Value::Null } else { run.resolved.clone() };
         Self {
             resolved,
-            events_per_run: run.events + run.epilogue_events,
+            events_per_run: run.events + run.facts.epilogue_events,
             left: limit,
             repeats: 0,
             candidates,
@@ -153,7 +153,8 @@ impl FaultSearch {
         }
         self.repeats += 1;
         self.left.runs -= 1;
-        self.left.events = self.left.events.saturating_sub(repeat.map_or(0, |run| run.events + run.epilogue_events));
+        self.left.events =
+            self.left.events.saturating_sub(repeat.map_or(0, |run| run.events + run.facts.epilogue_events));
         for target in &mut self.targets {
             let outcome = repeat.map_or(RepeatOutcome::Inconclusive, |run| target.outcome_in(run));
             if let Some(run) = repeat.filter(|_| outcome == RepeatOutcome::Refuted) {

@@ -304,7 +304,7 @@ impl Row {
                 .iter()
                 .map(|figure| (column(figure.name, &figure.subject), figure.quantity.into()))
                 .chain(not_judged)
-                .chain(mark(Self::STARVED, run.exposure.starved_runs > 0))
+                .chain(mark(Self::STARVED, run.facts.exposure.starved_runs > 0))
                 .collect(),
             latency,
             served,
@@ -313,7 +313,7 @@ impl Row {
             warm_up_ns: detail.is_asked().then(|| warm_up(run)),
             series: detail.bucket_ns.map_or_else(Vec::new, |width| series(run, Span::from_nanos(width))),
             requests: if detail.requests { requests(run) } else { Vec::new() },
-            covered: run.covered.clone(),
+            covered: run.facts.covered.clone(),
             request_cells: Vec::new(),
             replica_columns: Vec::new(),
         }

@@ -229,7 +229,9 @@ impl Sweep {
         let mut sampled_run =
             is_sampled.then(|| scenario.run_with(seed, needs)).transpose().map_err(SweepError::Run)?;
         let (replica_columns, waiting_times) = match &mut sampled_run {
-            Some(run) => (std::mem::take(&mut run.replica_columns), std::mem::take(&mut run.waiting_times)),
+            Some(run) => {
+                (std::mem::take(&mut run.records.replica_columns), std::mem::take(&mut run.records.waiting_times))
+            }
             None => Default::default(),
         };
 

@@ -374,7 +374,7 @@ impl CaseTally {
         let has_held = run.holds_as_far_as_exercised();
         self.held += u64::from(has_held);
         self.inconclusive += u64::from(!has_held);
-        self.exercises.merge(run.exercises.clone());
+        self.exercises.merge(run.facts.exercises.clone());
         self.caveats.merge(Caveats::of(run));
         if !has_held {
             self.doubts.add(run);

@@ -142,7 +142,8 @@ fn bottleneck(run: &Run, width: usize) -> Option<Part> {
 
 pub(super) fn note_lines(run: &Run, width: usize) -> Part {
     // Commands print the notes on missing records themselves, so that a full screen cannot hide them.
-    let is_shown = |note: &&String| Some(*note) != run.latency_note.as_ref() && !run.missing_records.contains(note);
+    let is_shown =
+        |note: &&String| Some(*note) != run.latency_note.as_ref() && !run.records.missing_records.contains(note);
     let notes: Vec<_> = run.notes.iter().filter(is_shown).collect();
     let shown = |most: usize| {
         let mut text = String::new();

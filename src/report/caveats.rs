@@ -54,7 +54,7 @@ impl Caveats {
             runs: 1,
             not_judged: Tally::of(run, partial.map(|check| check.name.clone()).collect()),
             ended_early: Tally::of(run, of_early_end.map(|check| check.name.clone()).into_iter().collect()),
-            starved: run.exposure.starved_runs,
+            starved: run.facts.exposure.starved_runs,
             has_faults: !run.faults.is_empty(),
             has_effective_faults: run.faults.iter().any(|fault| fault.touched > 0),
         }

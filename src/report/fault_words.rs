@@ -36,7 +36,7 @@ pub(super) fn fate_of_message(run: &Run, fault: &FaultReport) -> Option<String> 
 pub(super) fn named_messages(run: &Run) -> impl Iterator<Item = &SentMessage> {
     run.faults.iter().filter(|fault| fault.kind == "message").filter_map(|fault| {
         let settings = settings(run, fault);
-        run.messages.iter().find(|sent| {
+        run.records.messages.iter().find(|sent| {
             Some(sent.at) == fault.start
                 && settings["from"] == run.name(sent.from)
                 && settings["to"] == run.name(sent.to)

@@ -41,7 +41,7 @@ pub fn document(scenario: &str, run: &Run) -> Value {
         "faults": run.faults.iter().map(|report| fault(run, report)).collect::<Vec<_>>(),
         "reached": run.reached.iter().map(|&(name, count)| (name.to_owned(), integer(count))).collect::<Map<_, _>>(),
         "points": run.points.iter().map(|(name, point)| (name.clone(), self::point(*point))).collect::<Map<_, _>>(),
-        "covered": Aspect::ALL.into_iter().map(|aspect| (aspect.name().to_owned(), json!(run.covered.of(aspect)))).collect::<Map<_, _>>(),
+        "covered": Aspect::ALL.into_iter().map(|aspect| (aspect.name().to_owned(), json!(run.facts.covered.of(aspect)))).collect::<Map<_, _>>(),
         "notes": run.notes,
     })
 }

@@ -39,14 +39,14 @@ pub fn document(run: &Run) -> Vec<Value> {
             "total_waiting_time_ns": integer(load.time_in_line.as_nanos()),
         })
     };
-    run.replica_loads.iter().map(replica).collect()
+    run.facts.replica_loads.iter().map(replica).collect()
 }
 
 /// Writes the load of each service that had any, and of its replicas. If there are many replicas, only the busiest
 /// are shown.
 pub(super) fn lines(text: &mut String, run: &Run) {
     let mut head = "load";
-    for replicas in run.replica_loads.chunk_by(|one, other| service(run, one) == service(run, other)) {
+    for replicas in run.facts.replica_loads.chunk_by(|one, other| service(run, one) == service(run, other)) {
         if replicas.iter().all(|load| load.busy.is_zero() && load.most_waiting.is_none()) {
             continue;
         }

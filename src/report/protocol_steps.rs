@@ -52,7 +52,7 @@ pub(super) fn protocol_steps(run: &Run, climax: Time) -> (Vec<(Time, String)>, u
 
 /// Returns the instant at which the run failed, if it ended early or has violated an invariant.
 pub(super) fn climax(run: &Run) -> Option<Time> {
-    run.ended_early.as_ref().map(|_| run.simulated).or(run.first_violation)
+    run.ended_early.as_ref().map(|_| run.simulated).or(run.facts.first_violation)
 }
 
 struct InnerStep {
@@ -70,7 +70,7 @@ fn around(steps: Vec<InnerStep>, climax: Time, most: usize) -> Vec<InnerStep> {
 
 /// Returns the remarks from the end of the start-up until just after the climax, each with whether it is major.
 fn remarks(run: &Run, climax: Time) -> Vec<(bool, InnerStep)> {
-    let all = &run.remarks;
+    let all = &run.records.remarks;
     let end = all.partition_point(|remark| remark.at <= climax) + LATE_REMARKS;
     let start_up = first_stimulus(run).filter(|&first| first < climax);
     let mut relevant: Vec<_> = all.iter().enumerate().take(end).collect();
@@ -160,7 +160,8 @@ pub(super) fn one_line(text: &str) -> String {
 /// Returns the calls of replicas, except for the polls and acknowledgements of workers.
 fn calls(run: &Run) -> impl Iterator<Item = InnerStep> {
     let is_replica = |node: NodeId| run.homes.get(node.0 as usize).is_some_and(|home| home.service.is_some());
-    let calls = run.exchanges.iter().filter(move |call| is_replica(call.caller) && !call.asked.0.is_of_worker());
+    let calls =
+        run.records.exchanges.iter().filter(move |call| is_replica(call.caller) && !call.asked.0.is_of_worker());
     calls.map(|call| {
         let (caller, callee) = (run.name(call.caller), run.name(call.callee));
         let says = format!("{caller} calls {callee}: {}, {}", call.asked.0, outcome(call));

@@ -137,7 +137,7 @@ fn happened(text: &mut String, run: &Run) {
         text.push_str("     The arrows are selected messages, each at the time of its first arrival or loss.\n");
     }
 
-    let stopped: Vec<_> = run.outside_the_core.iter().map(|&node| run.name(node)).collect();
+    let stopped: Vec<_> = run.facts.outside_the_core.iter().map(|&node| run.name(node)).collect();
     if !stopped.is_empty() {
         let _ = writeln!(text, "     When the load had ended, `\"heal\": \"core\"` stopped {}.", stopped.join(", "));
     }
@@ -148,11 +148,11 @@ fn happened(text: &mut String, run: &Run) {
             matches!(operation.outcome, Outcome::Info(_))
                 || operation.request.is_read() && !operation.outcome.is_answered()
         });
-    for (node, tasks) in run.waiting_tasks.iter().filter(|_| has_hanging_request) {
+    for (node, tasks) in run.records.waiting_tasks.iter().filter(|_| has_hanging_request) {
         let _ = writeln!(text, "     At the end, these tasks of {} still wait: {tasks}.", run.name(*node));
     }
 
-    if left_out > 0 && run.remarks.is_empty() {
+    if left_out > 0 && run.records.remarks.is_empty() {
         let _ = writeln!(text, "     The story omits {left_out} of the notes and calls; the trace has all of them.");
     } else if left_out > 0 {
         let _ = writeln!(text, "     The story omits {left_out} of the steps inside nodes.");

@@ -18,7 +18,7 @@ pub mod settings;
 
 pub use reader::input;
 
-pub use explain::outcome::{DivergenceClues, ReplicaColumn, Run, TraceWindow};
+pub use explain::outcome::{DivergenceClues, ReplicaColumn, Run, RunRecords, SearchFacts, TraceWindow};
 pub use format::chaos::chaos_page;
 pub use format::clients::DRIVER_FIELDS;
 pub use format::distribution::distribution;

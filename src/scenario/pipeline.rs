@@ -145,7 +145,7 @@ impl Scenario {
 
     /// Returns a run for figures, or its repeat without the audit if that has not fitted into the memory limit.
     fn with_verdict(&self, run: Run) -> Result<Run, RunError> {
-        if self.context.audit_checks == 0 || !run.has_spent_memory {
+        if self.context.audit_checks == 0 || !run.facts.has_spent_memory {
             return Ok(run);
         }
 
@@ -153,7 +153,7 @@ impl Scenario {
         let seed = run.seed;
         drop(run);
         let mut run = self.without_audit().measure(seed)?;
-        run.lacks_audit = true;
+        run.facts.lacks_audit = true;
         Ok(run)
     }
 
@@ -197,7 +197,7 @@ impl Scenario {
 
             let columns = sampler.map(|sampler| sampler.into_columns(active.scenario, &active.simulation));
             let mut run = conclude(active, ended_early, folder, needs, skips_epilogue);
-            run.replica_columns = columns.unwrap_or_default();
+            run.records.replica_columns = columns.unwrap_or_default();
 
             // Only a script can repeat the operations of a tour.
             if is_tour && needs.explanations {

@@ -56,7 +56,7 @@ fn waits_and_counts_are_those_of_a_run_that_goes_on_for_five_minutes() {
     ];
     for name in names {
         let long = run(&with(name, "settle", json!("300s")));
-        assert_eq!((long.verdict, long.epilogue_events), (EXCEEDED, 0), "{name}");
+        assert_eq!((long.verdict, long.facts.epilogue_events), (EXCEEDED, 0), "{name}");
 
         for short in [file(name), with(name, "settle", json!("1s"))] {
             let short = run(&short);

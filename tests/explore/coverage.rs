@@ -45,7 +45,7 @@ fn every_kind_declares_its_rare_paths_and_roles() {
 fn what_the_profiles_of_safeguards_cover_is_declared() {
     for path in files_with_extension("examples/safeguards", "json") {
         let scenario = read_path(&path.to_string_lossy());
-        let (coverable, covered) = (scenario.coverable(), run(&scenario, scenario.seed).covered);
+        let (coverable, covered) = (scenario.coverable(), run(&scenario, scenario.seed).facts.covered);
         for aspect in Aspect::ALL {
             let undeclared: Vec<_> = covered.of(aspect).difference(coverable.of(aspect)).collect();
             assert!(undeclared.is_empty(), "{}: {undeclared:?}", path.display());

@@ -236,7 +236,7 @@ fn a_kind_gets_no_fault_that_it_does_not_tolerate() {
     let file =
         system(json!({ "front": { "single": { "sync": "never" } } }), json!({ "read": 1, "write": 1 }), json!([]));
     for run in deep_runs(&file, by_tier(8, 100, 1_000)) {
-        assert_eq!(run.exposure.restarts, 0, "seed {}", run.seed);
+        assert_eq!(run.facts.exposure.restarts, 0, "seed {}", run.seed);
         assert_eq!(run.checks[0].name.split(':').next(), Some("linearizable"));
     }
 }

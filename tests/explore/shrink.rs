@@ -253,9 +253,9 @@ fn every_message_is_logged_with_a_trace() {
     let run = |keep_trace| scenario.run(RunOptions { seed: 7, keep_trace }).expect("a run");
     let (counted, kept) = (run(false), run(true));
     assert_eq!(counted.digest().value(), kept.digest().value());
-    assert!(counted.messages.is_empty());
-    assert_eq!(kept.messages.len() as u64, kept.census.sent);
-    let requests = kept.messages.iter().filter(|message| message.kind == "request").count();
+    assert!(counted.records.messages.is_empty());
+    assert_eq!(kept.records.messages.len() as u64, kept.census.sent);
+    let requests = kept.records.messages.iter().filter(|message| message.kind == "request").count();
     assert!(requests >= kept.history().operations.len());
 }
 

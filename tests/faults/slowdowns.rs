@@ -62,7 +62,7 @@ fn work_advances_at_the_speed_of_each_instant() {
 fn busy_time_and_spans_follow_a_change_of_speed() {
     let faults = json!([slow("cpu", 4, "1020ms", "40ms")]);
     let run = one_operation(&json!({ "work": { "read": "100ms" } }), ("read", json!({ "key": 0 })), &faults);
-    assert_eq!(run.replica_loads[0].busy, Span::from_millis(130));
+    assert_eq!(run.facts.replica_loads[0].busy, Span::from_millis(130));
 
     let export = TraceForm::Otlp.write(&TraceFile::of("test", &run).expect("a trace"));
     let export: Json = serde_json::from_str(&export).expect("JSON");

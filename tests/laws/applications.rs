@@ -91,7 +91,7 @@ fn a_request_that_is_not_done_has_changed_no_store() {
             return false;
         }
         let run = shared(file);
-        let trees = run.spans.as_ref().expect("spans");
+        let trees = run.records.spans.as_ref().expect("spans");
         // A cache may fetch for a reader after it has answered, or for several readers at once.
         let has_caches = file.to_string().contains("\"ttl\":");
         for operation in run.history().operations.iter().filter(|it| matches!(it.outcome, Outcome::Fail(_))) {
@@ -101,7 +101,7 @@ fn a_request_that_is_not_done_has_changed_no_store() {
                 open.extend(trees.children(index));
                 let span = &trees.all()[index];
                 let Some(call) = span.call().filter(|_| span.kind == SpanKind::Call) else { continue };
-                let call = &run.exchanges[call.number() as usize];
+                let call = &run.records.exchanges[call.number() as usize];
                 let service = run.homes[call.callee.0 as usize].service.as_ref().expect("a replica");
                 let is_store = STORES.iter().any(|kind| file["services"][service].get(kind).is_some());
                 let is_write = matches!(call.asked.0, Request::Write { .. } | Request::Append { .. });

@@ -46,7 +46,7 @@ fn every_figure_can_be_bounded_exactly() {
 
         // Only work that outlasts the run can leave a bound undecided, or refute it with a stuck call. `open_work.rs` compares
         // those runs with longer ones.
-        let may_have_open_work = second.epilogue_events > 0 || file.to_string().contains("one_message");
+        let may_have_open_work = second.facts.epilogue_events > 0 || file.to_string().contains("one_message");
         for (place, check) in second.checks[..2 * exact.len()].iter().enumerate() {
             let is_of_service =
                 file["services"].get(exact[place % exact.len()]["of"].as_str().unwrap_or_default()).is_some();

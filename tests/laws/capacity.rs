@@ -54,7 +54,7 @@ fn a_replica_refuses_connections_only_at_its_limit_and_counts_them() {
     for_all(|file| {
         let (run, scenario, mut is_limited) = (shared(file), read(file), false);
         let (warm_up, duration) = (scenario.warm_up.as_nanos(), scenario.duration.as_nanos());
-        let spans = run.spans.as_ref().expect("spans").all();
+        let spans = run.records.spans.as_ref().expect("spans").all();
         for (name, service) in file["services"].as_object().expect("services") {
             let Some(limit) = service["host"]["max_connections"].as_u64() else { continue };
             let count = |figure: &str| crate::support::count(&run, figure, name);
@@ -67,7 +67,7 @@ fn a_replica_refuses_connections_only_at_its_limit_and_counts_them() {
             // If the refusal is lost on its way back, the call shows that loss.
             let recorded = lost.filter(|it| it.end.as_nanos() >= warm_up).count() as u64;
             // The record lacks the calls of the epilogue.
-            let perhaps = if run.epilogue_events > 0 { u64::MAX } else { recorded };
+            let perhaps = if run.facts.epilogue_events > 0 { u64::MAX } else { recorded };
             let (expected, counted) = (surely.clone().count() as u64..=perhaps, count("refused_connections"));
             assert!(expected.contains(&counted), "{name}: {counted} is not in {expected:?}");
             let is_during_load = surely.count() > 0;

@@ -44,12 +44,12 @@ fn nothing_is_reported_as_done_that_was_not() {
             let service = run.homes[call.callee.0 as usize].service.as_ref().expect("a replica");
             STORES.iter().any(|kind| file["services"][service].get(kind).is_some())
         };
-        let stored: Vec<_> = run.exchanges.iter().filter(reaches_store).collect();
+        let stored: Vec<_> = run.records.exchanges.iter().filter(reaches_store).collect();
         // Custom requests repeat, so their calls cannot be told apart.
         let is_write = |request: &Request| !request.is_read() && !matches!(request, Request::Custom { .. });
         let mut writes = run.history().operations.iter().filter(|it| is_write(&it.request)).peekable();
         let has_writes = writes.peek().is_some() && !stored.is_empty();
-        for write in writes.filter(|_| !run.exchanges.is_empty()) {
+        for write in writes.filter(|_| !run.records.exchanges.is_empty()) {
             let calls = || stored.iter().filter(|call| carries(&call.asked.0, &write.request));
             // A transactional store answers "no" to a write that it has aborted.
             let is_aborted = |call: &Exchange| matches!(call.ended, Some((_, Ok(Reply::No(_)))));

@@ -107,8 +107,8 @@ fn missed_limit(row: &Row, spelling: Spelling) -> Json {
 
 /// Returns one burst or two, with a silence or a trickle before, between and after them, and the duration.
 fn surrounded(draws: &mut SplitMix64) -> (Vec<Step>, u64) {
-    let trickle = *draws.pick(&[0.0, 0.1, 1.0, 4.0]);
-    let before = *draws.pick(&[0, 7, 45]);
+    let trickle = *draws.pick(&[0.0, 0.1, 1.0, 4.0]).expect("a choice");
+    let before = *draws.pick(&[0, 7, 45]).expect("a choice");
     let mut steps = Vec::from_iter((before > 0).then_some((0, trickle)));
 
     let mut end = before;

@@ -72,7 +72,7 @@ fn a_guard_that_cannot_trigger_changes_no_operation_and_no_figure() {
 
 /// The longest call of a run, the most calls in flight at once, and the number of calls.
 fn demands(run: &Run) -> (Span, i64, usize) {
-    let calls = run.exchanges.iter().filter(|call| call.asked.0.key().is_some());
+    let calls = run.records.exchanges.iter().filter(|call| call.asked.0.key().is_some());
     let times: Vec<(Time, Time)> =
         calls.map(|call| (call.made, call.ended.as_ref().map_or(run.simulated, |end| end.0))).collect();
     let mut changes: Vec<_> = times.iter().flat_map(|&(made, ended)| [(made, false), (ended, true)]).collect();
@@ -120,13 +120,14 @@ fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
         let unguarded = traced(&with_guards(&file, |_, _| None));
         let is_served =
             |run: &Run| run.history().operations.iter().all(|it| it.outcome.is_answered() && !it.is_degraded());
-        let has_failed_calls = unguarded.exchanges.iter().filter(|call| call.asked.0.key().is_some()).any(|call| {
-            use partita::host::{NotDone, Reply};
-            !matches!(
-                call.ended,
-                None | Some((_, Ok(Reply::Ok(_) | Reply::No(_) | Reply::NotDone(NotDone::Redirect(Some(_))))))
-            )
-        });
+        let has_failed_calls =
+            unguarded.records.exchanges.iter().filter(|call| call.asked.0.key().is_some()).any(|call| {
+                use partita::host::{NotDone, Reply};
+                !matches!(
+                    call.ended,
+                    None | Some((_, Ok(Reply::Ok(_) | Reply::No(_) | Reply::NotDone(NotDone::Redirect(Some(_))))))
+                )
+            });
         // A worker's `fail` step fails no call, but its guards see it.
         let mut fails_messages = false;
         each_with(&mut file["services"], "from", &mut |worker| {

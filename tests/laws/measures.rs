@@ -97,7 +97,7 @@ fn hits_equal_the_figures_and_each_judges_the_busiest_replica() {
         let percent = |check: usize| run.checks[check].observed.trim_end_matches('%').parse::<f64>().unwrap_or(0.0);
         assert_eq!(run.checks[0].finding.judged, Some(reads));
         assert!((percent(0) - hits as f64 * 100.0 / reads.max(1) as f64).abs() <= 0.01, "{hits} of {reads}");
-        let busiest = run.replica_loads.iter().filter_map(|load| load.busy_share()).max().unwrap_or(0);
+        let busiest = run.facts.replica_loads.iter().filter_map(|load| load.busy_share()).max().unwrap_or(0);
         assert!((percent(1) - busiest as f64 / 1e7).abs() <= 0.01, "{busiest}");
         reads > 0 || busiest > 0
     });
@@ -153,7 +153,7 @@ fn busy_time_equals_the_work_that_was_done() {
             service.get_mut("handler").into_iter().for_each(|handler| handler["deadlines"] = json!("ignore"));
         }
         let run = traced(&file);
-        for load in &run.replica_loads {
+        for load in &run.facts.replica_loads {
             let facts = run.trace.records().iter().map(|record| record.fact);
             let ends =
                 facts.filter(|fact| fact.tag == Tag::WorkDone as u8 && fact.a == load.node.0).map(|fact| fact.time);
@@ -167,7 +167,7 @@ fn busy_time_equals_the_work_that_was_done() {
             let (of_load, of_run, busy) = (work_in(under_load), work_in(measured), load.busy.as_nanos());
 
             // The work after the load counts either wholly or not at all. The trace lacks that of the epilogue.
-            let has_later_work = run.epilogue_events > 0 && busy >= *of_run.start();
+            let has_later_work = run.facts.epilogue_events > 0 && busy >= *of_run.start();
 
             // Probes go on after the last work of the load, where the measurement ends.
             let service = run.homes[load.node.0 as usize].service.as_ref();
@@ -179,7 +179,7 @@ fn busy_time_equals_the_work_that_was_done() {
                 run.name(load.node),
             );
         }
-        run.replica_loads.iter().any(|load| !load.busy.is_zero())
+        run.facts.replica_loads.iter().any(|load| !load.busy.is_zero())
     });
 }
 
@@ -196,7 +196,8 @@ fn the_integral_of_a_line_equals_the_sum_of_its_waits() {
             let part = if is_unread_queue { under_load } else { measured };
 
             let mut integral = 0;
-            for gauge in run.gauges.iter().filter(|gauge| gauge.of == *service && lines.contains(&gauge.name)) {
+            for gauge in run.records.gauges.iter().filter(|gauge| gauge.of == *service && lines.contains(&gauge.name))
+            {
                 let ends = gauge.steps.iter().skip(1).map(|&(at, _)| at).chain([run.simulated]);
                 integral += gauge
                     .steps
@@ -207,7 +208,8 @@ fn the_integral_of_a_line_equals_the_sum_of_its_waits() {
             }
 
             // The charts lack the waits of the epilogue.
-            let expected = integral..=if run.epilogue_events > 0 && !is_unread_queue { u64::MAX } else { integral };
+            let expected =
+                integral..=if run.facts.epilogue_events > 0 && !is_unread_queue { u64::MAX } else { integral };
             let sum = figure(&run, "total_waiting_time", &Subject::Service(service.clone()));
             let is_expected = matches!(sum, Quantity::Time(sum) if expected.contains(&sum.as_nanos()));
             assert!(is_expected, "{service}: {sum:?} against {expected:?}");
@@ -228,7 +230,7 @@ fn attempts_are_those_of_the_list_of_calls() {
         let run = traced(&file);
 
         // The list lacks the attempts of the epilogue.
-        if run.epilogue_events > 0 {
+        if run.facts.epilogue_events > 0 {
             return false;
         }
         for (name, check) in names.iter().zip(&run.checks) {
@@ -240,7 +242,7 @@ fn attempts_are_those_of_the_list_of_calls() {
             };
             let (mut firsts, mut sent, mut operations) = (std::collections::BTreeMap::new(), 0, 0);
             for (number, call) in
-                run.exchanges.iter().enumerate().filter(|(_, call)| is_replica(call.callee) && !is_poll(call))
+                run.records.exchanges.iter().enumerate().filter(|(_, call)| is_replica(call.callee) && !is_poll(call))
             {
                 let (first, made) =
                     *firsts.entry(call.asked.1.idempotency.ok_or(number)).or_insert((number, call.made));

@@ -38,7 +38,8 @@ fn results_equal_those_of_a_run_that_keeps_every_call() {
             let whole = traced(file);
             assert_same_result(&measured(&read(file)), &whole, &file["hypothesis"].to_string());
 
-            let mut inner = whole.exchanges.iter().filter(|it| whole.homes[it.caller.0 as usize].service.is_some());
+            let mut inner =
+                whole.records.exchanges.iter().filter(|it| whole.homes[it.caller.0 as usize].service.is_some());
             has_inner_reads |= inner.any(|call| call.asked.0.is_read());
         }
         assert_eq!(run(&of_data).checks, traced(&of_data).checks, "the explanations are the same too");

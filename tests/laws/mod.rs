@@ -122,7 +122,7 @@ fn assert_alike(one: &Run, other: &Run, except: &[&str]) {
     assert_eq!(ours.len(), theirs.len());
 
     // The time for which the epilogue follows work that never ends depends on the pending timers.
-    let never_ends = one.has_unfinished_work || other.has_unfinished_work;
+    let never_ends = one.facts.has_unfinished_work || other.facts.has_unfinished_work;
     let is_open_ended = |figure: &Figure| {
         let is_of_service = matches!(figure.subject, Subject::Service(_));
         never_ends && (is_of_service || FigureSpec::extent_of(figure.name) != FigureExtent::Load)

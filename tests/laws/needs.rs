@@ -14,11 +14,11 @@ const LONGEST_MILLIS: u64 = 10_000;
 /// Compares everything but the figures.
 fn assert_same_course(one: &Run, other: &Run, what: &str) {
     assert_eq!(one.digest().value(), other.digest().value(), "{what}");
-    assert_eq!((one.events, one.epilogue_events), (other.events, other.epilogue_events), "{what}");
+    assert_eq!((one.events, one.facts.epilogue_events), (other.events, other.facts.epilogue_events), "{what}");
     assert_eq!((one.verdict, &one.checks), (other.verdict, &other.checks), "{what}");
     assert_eq!(one.history().operations, other.history().operations, "{what}");
     assert_eq!(one.faults, other.faults, "{what}");
-    assert_eq!(one.replica_loads, other.replica_loads, "{what}");
+    assert_eq!(one.facts.replica_loads, other.facts.replica_loads, "{what}");
     assert_eq!(one.needed_memory, other.needed_memory, "{what}");
 }
 

@@ -197,7 +197,7 @@ pub fn contradicts(one: Verdict, other: Verdict) -> bool {
 /// Checks both laws, and returns whether the system had work left after the default `settle`, and finished it.
 fn settle_decides_only_deadlines(file: &Json, long: &str) -> bool {
     let measured = run(file, Some(long));
-    let is_quiet = measured.epilogue_events == 0;
+    let is_quiet = measured.facts.epilogue_events == 0;
     if !is_quiet {
         return false;
     }
@@ -222,7 +222,7 @@ fn settle_decides_only_deadlines(file: &Json, long: &str) -> bool {
         let is_of_work = ["figure", "waited", "notified"].iter().any(|kind| long.name.starts_with(kind));
         assert!(!is_of_work || !contradicts(short.verdict, long.verdict), "with a short one, {}", context(short));
     }
-    default.epilogue_events > 0
+    default.facts.epilogue_events > 0
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn surprises(load: fn(&mut SplitMix64) -> (Vec<Step>, u64), expected: Verdict) -
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_load_above_a_capacity_never_holds() {
     let overload = |draws: &mut SplitMix64| {
-        let rate = *draws.pick(&[102.0, 102.0, 105.0, 150.0]);
+        let rate = *draws.pick(&[102.0, 102.0, 105.0, 150.0]).expect("a choice");
         if draws.below(2) == 0 { (vec![(0, rate)], 30) } else { (vec![(0, 20.0), (10, rate)], 40) }
     };
     let (surprises, _) = surprises(overload, Verdict::Inconclusive);

@@ -52,7 +52,7 @@ fn without_faults_scaling_breaks_no_call() {
             let service = run.homes[node.0 as usize].service.as_ref();
             service.is_some_and(|service| file["services"][service].get("scale").is_some())
         };
-        for call in run.exchanges.iter().filter(|call| scales(call.callee) || scales(call.caller)) {
+        for call in run.records.exchanges.iter().filter(|call| scales(call.callee) || scales(call.caller)) {
             match &call.ended {
                 // Stores refuse calls while they start.
                 Some((_, Err(CallError::Refused | CallError::Reset))) => assert!(!scales(call.callee), "{call:?}"),

@@ -16,12 +16,12 @@ use super::{each_with, expecting, for_all, healthy, read, remove, run, shared};
 fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
     for_all(|file| {
         let run = shared(file);
-        let (trees, history) = (run.spans.as_ref().expect("spans"), run.history());
+        let (trees, history) = (run.records.spans.as_ref().expect("spans"), run.history());
         let spans = trees.all();
 
         // Only a poll that has brought no message may lack its span.
         let mut calls = Vec::new();
-        for (number, exchange) in (0..).zip(&run.exchanges) {
+        for (number, exchange) in (0..).zip(&run.records.exchanges) {
             let is_empty_poll =
                 matches!((&exchange.asked.0, &exchange.ended), (Request::Take, Some((_, Ok(Reply::No(_))))));
             assert!(trees.call(number).is_some() || is_empty_poll, "{exchange:?}");

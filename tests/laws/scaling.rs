@@ -9,7 +9,12 @@ use super::harms::evidence::is_of;
 use super::{for_all_from, run, traced};
 
 fn ready_replicas(run: &Run) -> &[(Time, u64)] {
-    &run.gauges.iter().find(|gauge| gauge.name == "ready_replicas" && gauge.of == "api").expect("a gauge").steps
+    &run.records
+        .gauges
+        .iter()
+        .find(|gauge| gauge.name == "ready_replicas" && gauge.of == "api")
+        .expect("a gauge")
+        .steps
 }
 
 /// Separates all of `api` from `db`, from some time before the load until its end.
@@ -36,13 +41,13 @@ fn no_replica_gets_an_answer_across_a_cut_of_all() {
         let original = traced(file);
         let load_end = Time::ZERO + Span::from_secs(4);
 
-        for call in original.exchanges.iter().filter(|call| is_of(&original, call.caller, "api")) {
+        for call in original.records.exchanges.iter().filter(|call| is_of(&original, call.caller, "api")) {
             assert!(!matches!(call.ended, Some((at, Ok(_))) if at < load_end), "{call:?}");
         }
         assert_eq!(run(&original.resolved).digest().value(), original.digest().value());
 
         let first_new = format!("api-{}", file["services"]["api"]["scale"]["min"]);
-        original.exchanges.iter().any(|call| original.name(call.caller) == first_new)
+        original.records.exchanges.iter().any(|call| original.name(call.caller) == first_new)
     });
 }
 

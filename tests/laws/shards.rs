@@ -62,7 +62,7 @@ fn all_calls_for_a_key_go_to_one_shard() {
             let homes = (0..).zip(&run.homes).filter(|(_, home)| home.service.as_ref() == Some(name));
             let replicas: Vec<u32> = homes.map(|(node, _)| node).collect();
             let mut shards = BTreeMap::new();
-            for call in &run.exchanges {
+            for call in &run.records.exchanges {
                 let Some(place) = replicas.iter().position(|&node| node == call.callee.0) else { continue };
                 let shard = place / (replicas.len() / count as usize);
                 assert_eq!(*shards.entry(call.asked.0.key()).or_insert(shard), shard, "{call:?}");

@@ -143,7 +143,7 @@ fn silence_changes_nothing(file: &Json, silence: Span) -> bool {
     let short = run(&file);
     file["duration"] = json!((end_of_load.since(Time::ZERO) + silence).to_string());
     let long = run(&file);
-    if short.has_unfinished_work || long.epilogue_events > 0 {
+    if short.facts.has_unfinished_work || long.facts.epilogue_events > 0 {
         return false;
     }
 
@@ -159,7 +159,7 @@ fn silence_changes_nothing(file: &Json, silence: Span) -> bool {
         let (name, one, other) = (&short.name, &short.observed, &long.observed);
         assert!(!contradicts(short.verdict, long.verdict), "{name}: {one} becomes {other}");
     }
-    short.epilogue_events > 0
+    short.facts.epilogue_events > 0
 }
 
 #[test]

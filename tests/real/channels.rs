@@ -60,7 +60,8 @@ fn figures(run: &Run, settings: &Value) -> [f64; 3] {
     let during = calls.iter().filter(|call| (start..end).contains(&sent_at(call.invoked))).count();
     let failed_during = failed.iter().filter(|at| (start..end).contains(at)).count();
 
-    let of_server = run.exchanges.iter().filter(|call| call.callee.0 == 0).filter_map(|call| call.ended.as_ref());
+    let of_server =
+        run.records.exchanges.iter().filter(|call| call.callee.0 == 0).filter_map(|call| call.ended.as_ref());
     let mut answers = of_server.filter(|(_, result)| result.is_ok()).map(|(at, _)| sent_at(*at));
     let answers_again = answers.find(|&at| at >= end).map_or(f64::INFINITY, |at| at - end);
     [

@@ -46,7 +46,7 @@ fn check_report(name: &str, scenario: &Scenario, run: &Run) {
 fn check_declarations(name: &str, scenario: &Scenario, run: &Run) {
     let coverable = scenario.coverable();
     for aspect in Aspect::ALL {
-        let undeclared: Vec<_> = run.covered.of(aspect).difference(coverable.of(aspect)).collect();
+        let undeclared: Vec<_> = run.facts.covered.of(aspect).difference(coverable.of(aspect)).collect();
         assert!(undeclared.is_empty(), "{name}: {undeclared:?}");
     }
 
@@ -65,7 +65,7 @@ fn row_and_coverage(name: &str) -> (String, Covered) {
     let verdict = run.verdict.name();
     let class = run.verdict.class().map_or("-", |class| class.name());
     let row = format!("{name:<24} {verdict:<13} {class:<7} {:<24} {:016x}\n", deciding(&run), run.digest().value());
-    (row, run.covered)
+    (row, run.facts.covered)
 }
 
 #[test]

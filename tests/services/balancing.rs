@@ -122,7 +122,7 @@ fn reads_that_need_no_leader_follow_the_rule_after_a_redirect() {
     let mut clients = client(150, json!("round_robin"));
     clients["operations"] = json!({ "read": 4, "write": 1 });
     let run = traced(&services, &json!({ "duration": "5s", "clients": clients }));
-    let late = run.exchanges.iter().filter(|call| call.made.as_nanos() > 2_000_000_000);
+    let late = run.records.exchanges.iter().filter(|call| call.made.as_nanos() > 2_000_000_000);
     let of = |is_read| -> Vec<_> {
         (0..3)
             .map(|node| {

@@ -38,7 +38,7 @@ fn latencies(run: &Run) -> Vec<f64> {
 /// Returns the callee of each call to the cache that `is_meant` selects.
 fn callees(run: &Run, is_meant: fn(&Request) -> bool) -> Vec<u32> {
     let to_cache =
-        run.exchanges.iter().filter(|it| run.homes[it.callee.0 as usize].service.as_deref() == Some("redis"));
+        run.records.exchanges.iter().filter(|it| run.homes[it.callee.0 as usize].service.as_deref() == Some("redis"));
     to_cache.filter(|call| is_meant(&call.asked.0)).map(|call| call.callee.0).collect()
 }
 
@@ -96,7 +96,7 @@ fn a_lookup_follows_the_deadlines_of_its_handler() {
             file["services"]["api"]["handler"]["deadlines"] = json!(deadlines);
 
             let run = run_file_traced(&file, 1);
-            let (ended, _) = run.exchanges[1].ended.as_ref().unwrap();
+            let (ended, _) = run.records.exchanges[1].ended.as_ref().unwrap();
             assert_eq!(ended.as_nanos() / 1_000_000, ended_millis, "{deadlines} {guards}");
         }
     }

@@ -114,7 +114,8 @@ fn the_lease_of_an_abandoned_branch_is_returned() {
         json!([{ "all": [[{ "wait": "1ms" }, "fail"], [{ "call": "db", "cache": "cache" }]] }]);
     let run =
         traced(&services, &json!({ "duration": "2s", "clients": { "operations": script("read", &[100, 500]) } }));
-    let returned = run.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Fill { value: None, .. }));
+    let returned =
+        run.records.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Fill { value: None, .. }));
     assert_eq!(returned.count(), 2);
 }
 

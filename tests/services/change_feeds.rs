@@ -24,7 +24,7 @@ fn parts(faults: Json) -> Json {
 
 /// Returns for each delivery of a change whether it is in the tree of a request.
 fn deliveries_with_a_request(run: &Run) -> Vec<bool> {
-    let spans = run.spans.as_ref().expect("spans").all().iter();
+    let spans = run.records.spans.as_ref().expect("spans").all().iter();
     spans.filter(|span| span.kind == SpanKind::Delivery).map(|span| span.parent().is_some()).collect()
 }
 
@@ -61,7 +61,7 @@ fn only_writes_with_an_effect_are_changes() {
     let script = json!([{ "number": 0, "at": "500ms", "write": { "key": 0, "value": 1 } }, swap(1, 7), swap(2, 1)]);
     let parts = json!({ "duration": "4s", "clients": { "operations": { "script": script } } });
     let run = traced(&services(json!({})), &parts);
-    let copied = run.exchanges.iter().filter(|call| run.name(call.callee) == "copy-0");
+    let copied = run.records.exchanges.iter().filter(|call| run.name(call.callee) == "copy-0");
     assert_eq!(copied.map(|call| call.asked.0.to_string()).collect::<Vec<_>>(), ["write k0 = 1", "write k0 = 12"]);
     assert_eq!(deliveries_with_a_request(&run), [true, true]);
 }

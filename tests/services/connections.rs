@@ -35,7 +35,7 @@ fn two_slow_writes(mut services: Json) -> Run {
 
 /// The values of the gauge of connections in a [`traced`] run.
 fn connections(run: &Run) -> Vec<u64> {
-    let gauge = run.gauges.iter().find(|gauge| gauge.name == "connections").expect("a gauge");
+    let gauge = run.records.gauges.iter().find(|gauge| gauge.name == "connections").expect("a gauge");
     let mut values: Vec<_> = gauge.steps.iter().map(|&(_, value): &(Time, u64)| value).collect();
     values.dedup();
     values

@@ -21,7 +21,7 @@ fn long_job(replicas: u32, heartbeat: Json, faults: Json) -> Run {
 
 /// The whole seconds at which workers got a message.
 fn deliveries(run: &Run) -> Vec<u64> {
-    let ends = run.exchanges.iter().filter_map(|call| call.ended.as_ref());
+    let ends = run.records.exchanges.iter().filter_map(|call| call.ended.as_ref());
     let mut times: Vec<_> = ends.filter(|(_, it)| matches!(it, Ok(Reply::Message(_)))).map(|it| it.0).collect();
     times.sort_unstable();
     times.iter().map(|at| at.as_nanos() / 1_000_000_000).collect()
@@ -33,7 +33,10 @@ fn heartbeats_keep_a_long_job_from_other_workers() {
         let run = long_job(replicas, json!("400ms"), json!([]));
         assert_eq!(deliveries(&run), [2]);
         // 3.5 s hold 8 intervals.
-        assert_eq!(run.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Extend { .. })).count(), 8);
+        assert_eq!(
+            run.records.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Extend { .. })).count(),
+            8
+        );
         // The last heartbeat is at 3.2 s, so the message is back at 4.2 s.
         let limited = long_job(replicas, json!({ "every": "400ms", "for_at_most": "1.3s" }), json!([]));
         assert_eq!(deliveries(&limited)[..2], [2, 4]);
@@ -53,7 +56,8 @@ fn heartbeats_and_the_acknowledgement_find_the_next_leader() {
         let crash = json!([{ "crash": { "where": { "leader": { "of": "api" } }, "at": "3s", "silent": silent } }]);
         let run = long_job(3, json!("200ms"), crash);
         assert_eq!(deliveries(&run), [2]);
-        let acknowledgement = run.exchanges.iter().find(|call| matches!(call.asked.0, Request::Acknowledge { .. }));
+        let acknowledgement =
+            run.records.exchanges.iter().find(|call| matches!(call.asked.0, Request::Acknowledge { .. }));
         assert!(matches!(acknowledgement.and_then(|it| it.ended.as_ref()), Some((_, Ok(Reply::Ok(_))))));
     }
 }
@@ -99,7 +103,7 @@ fn a_dead_letter_reaches_its_store_within_the_tree_of_its_request() {
         let run = traced(&poisoned(replicas, "notified"), &parts);
         assert_eq!(run.verdict, Verdict::Holds, "{:#?}", run.checks);
         assert_eq!(figure(&run, "dead_letters", &of_service("api")), Some(Quantity::Count(3)));
-        let spans = run.spans.as_ref().expect("spans").all();
+        let spans = run.records.spans.as_ref().expect("spans").all();
         let root =
             |index: usize| std::iter::successors(Some(index), |&it| spans[it].parent()).last().expect("a root");
         let done = (0..spans.len())

@@ -262,7 +262,7 @@ fn a_message_whose_transaction_aborts_comes_back() {
     let is_aborted = |call: &&Exchange| {
         matches!((&call.asked.0, &call.ended), (Request::Append { .. }, Some((_, Ok(Reply::No(_))))))
     };
-    assert!(run.exchanges.iter().filter(is_aborted).count() > 0);
+    assert!(run.records.exchanges.iter().filter(is_aborted).count() > 0);
     assert_eq!(run.checks[0].verdict, Verdict::Holds, "{}", run.checks[0].explanation);
 }
 

@@ -64,7 +64,7 @@ fn an_endpoint_passes_through_caches_and_queues_and_survives_their_crash() {
         let run = traced(&services, &parts);
         assert_eq!(run.verdict, Verdict::Holds, "{:?}", run.checks);
         assert!(asked(&run, "x", 2..20)[0] > 0 && asked(&run, "y", 2..20)[0] > 0);
-        for call in run.exchanges.iter().filter(|call| ["x-0", "y-0"].contains(&run.name(call.callee))) {
+        for call in run.records.exchanges.iter().filter(|call| ["x-0", "y-0"].contains(&run.name(call.callee))) {
             let write = run.history().operations.iter().find(|it| it.request == call.asked.0).expect("a write");
             let is_a = run.recording.endpoint(0, write.number) == Some(partita_host::EndpointId::new("a"));
             assert_eq!(is_a, run.name(call.callee) == "x-0");

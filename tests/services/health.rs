@@ -45,7 +45,7 @@ fn health_figures(run: &Run) -> [u64; 3] {
 
 /// The changes of a gauge of a traced run, with their times in milliseconds.
 fn steps_of(run: &Run, name: &str) -> Vec<(u64, u64)> {
-    let gauge = run.gauges.iter().find(|gauge| gauge.name == name).expect("the gauge");
+    let gauge = run.records.gauges.iter().find(|gauge| gauge.name == name).expect("the gauge");
     let mut steps: Vec<_> = gauge.steps.iter().map(|&(at, value)| (at.as_nanos() / 1_000_000, value)).collect();
     steps.dedup_by_key(|step| step.1);
     steps
@@ -214,7 +214,7 @@ fn a_probe_follows_its_endpoint_and_writes_nothing() {
         let (services, parts) = (through(endpoint), during("crash", "db-0"));
         let run = traced(&services, &parts);
         assert_eq!(health_figures(&run)[0], fewest);
-        assert!(run.exchanges.iter().all(|call| call.asked.0.is_read()));
+        assert!(run.records.exchanges.iter().all(|call| call.asked.0.is_read()));
         let points = scenario(&Registry::standard(), &services, &parts).topology().single_points;
         assert_eq!(points.iter().any(|point| point.name == "db-0"), fewest == 0);
     }

@@ -93,7 +93,7 @@ fn a_cache_that_is_split_by_key_loses_the_share_of_one_replica() {
     parts["faults"][0]["crash"]["for"] = json!("1m");
     let run = traced(&services, &parts);
     let refused =
-        run.exchanges.iter().filter(|call| call.asked.0.is_read() && matches!(call.ended, Some((_, Err(_)))));
+        run.records.exchanges.iter().filter(|call| call.asked.0.is_read() && matches!(call.ended, Some((_, Err(_)))));
     let refused = refused.filter(|call| call.made.as_nanos() < 5_000_000_000).count() as u64;
     assert!((20..130).contains(&refused), "{refused}");
     assert_eq!(hits_and_misses(&run), [200 - refused, refused]);

@@ -262,7 +262,7 @@ fn final_reads_and_probes_have_idempotency_keys_of_their_own() {
     let run = super::traced(&services, &parts);
     assert_eq!(run.verdict, Verdict::Holds, "{:?}", run.checks);
     let mut requests = std::collections::BTreeMap::new();
-    for (request, terms) in run.exchanges.iter().map(|call| &*call.asked) {
+    for (request, terms) in run.records.exchanges.iter().map(|call| &*call.asked) {
         assert_eq!(*requests.entry(terms.idempotency).or_insert(request), request);
     }
 }

@@ -44,7 +44,7 @@ fn the_record_for_explanations_has_no_idle_polls() {
         let mut file = idle_workers(1, duration);
         file["clients"]["app"]["arrivals"] = json!({ "batch": { "items": 10 } });
         let run = read(&file).run_with(1, partita_scenario::Needs::REQUESTS).expect("a run");
-        run.spans.expect("a record").all().len()
+        run.records.spans.expect("a record").all().len()
     });
     assert_eq!(short, long);
 }

@@ -28,7 +28,7 @@ fn reports(services: &Json, parts: &Json) -> [String; 2] {
 }
 
 fn highest(run: &Run, gauge: &str) -> Option<u64> {
-    run.gauges.iter().find(|it| it.name == gauge)?.steps.iter().map(|&(_, value)| value).max()
+    run.records.gauges.iter().find(|it| it.name == gauge)?.steps.iter().map(|&(_, value)| value).max()
 }
 
 /// The core computes from 1 s to the crash at 9 s, and from 11 s on. Neither computation ends.
@@ -58,7 +58,7 @@ fn the_cost_of_events_is_busy_time_for_the_autoscaler() {
     assert_eq!(warnings(&services, &parts), [""; 0]);
     let run = traced(&services, &parts);
     assert_eq!(of_api(&run, "most_replicas"), Quantity::Count(3));
-    assert_near(run.replica_loads.iter().map(|load| load.busy.as_nanos() as f64 / 1e9).sum(), 32.0, 0.05);
+    assert_near(run.facts.replica_loads.iter().map(|load| load.busy.as_nanos() as f64 / 1e9).sum(), 32.0, 0.05);
     assert_eq!([highest(&run, "desired_replicas"), highest(&run, "ready_replicas")], [Some(3); 2]);
 }
 

@@ -152,7 +152,7 @@ fn script(request: &str, milliseconds: &[u64]) -> Json {
 /// How many calls each replica of a service was sent within these seconds of a [`traced`] run.
 fn asked(run: &Run, service: &str, seconds: Range<u64>) -> Vec<usize> {
     let nodes = (0..).zip(&run.homes).filter(|(_, home)| home.service.as_deref() == Some(service));
-    let calls = run.exchanges.iter().filter(|call| seconds.contains(&(call.made.as_nanos() / 1_000_000_000)));
+    let calls = run.records.exchanges.iter().filter(|call| seconds.contains(&(call.made.as_nanos() / 1_000_000_000)));
     nodes.map(|(node, _)| calls.clone().filter(|call| call.callee.0 == node).count()).collect()
 }
 

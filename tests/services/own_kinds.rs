@@ -428,7 +428,7 @@ fn an_own_store_sees_only_its_shard_and_never_the_keys_of_another() {
         file["final_reads"] = json!(false);
         let run = support::run_traced(&support::read_with(&file, &registry), 1);
         let at_first_shard =
-            run.exchanges.iter().filter(|call| ["db-0", "db-1"].contains(&run.name(call.callee))).count();
+            run.records.exchanges.iter().filter(|call| ["db-0", "db-1"].contains(&run.name(call.callee))).count();
         let is_two =
             |operation: &&partita::load::Operation| operation.outcome == partita::load::Outcome::Ok(Value::Int(2));
         (run.history().operations.len(), run.history().operations.iter().filter(is_two).count(), at_first_shard)

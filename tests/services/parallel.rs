@@ -80,7 +80,7 @@ fn a_write_fails_only_if_no_branch_can_have_had_an_effect() {
 #[test]
 fn a_saga_compensates_the_branch_that_was_cancelled() {
     let run = once(&json!([required(json!([[{ "call": "db", "undo": {} }], ["fail"]]))]), false);
-    assert_eq!(run.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Undo { .. })).count(), 1);
+    assert_eq!(run.records.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Undo { .. })).count(), 1);
 }
 
 /// The outer `all` does without its second list, and the request goes on for 200 ms.
@@ -89,7 +89,7 @@ fn a_nested_failure_cancels_its_branches_and_frees_their_places() {
     let inner = required(json!([[{ "call": "slow", "pool": 1 }, { "call": "db" }], [{ "call": "down" }]]));
     let run = once(&json!([{ "all": [[{ "wait": "200ms" }], [inner]] }]), true);
     assert!(run.load_operations()[0].is_degraded() && asked(&run, "db", 0..9) == [0]);
-    let pool = run.gauges.iter().find(|gauge| gauge.name == "pooled connections in use").expect("a gauge");
+    let pool = run.records.gauges.iter().find(|gauge| gauge.name == "pooled connections in use").expect("a gauge");
     assert_eq!(pool.steps.last().map(|&(at, used)| (at.as_nanos() / 1_000_000, used)), Some((1_003, 0)));
     // The cancelled write still makes the outcome of a later failure unknown.
     let run = once(&json!([{ "all": [[{ "wait": "200ms" }], [inner]] }, "fail"]), false);

@@ -96,7 +96,7 @@ fn messages_wait_as_long_as_the_closed_form_says() {
     let scenario = scenario(&Registry::standard(), &services, &parts);
     let run = support::run_traced(&scenario, 1);
     let stays = waits(&run);
-    let messages = run.gauges.iter().find(|gauge| gauge.name == "messages").expect("a queue");
+    let messages = run.records.gauges.iter().find(|gauge| gauge.name == "messages").expect("a queue");
     let area = messages.steps.windows(2).map(|pair| pair[0].1 as f64 * pair[1].0.since(pair[0].0).as_nanos() as f64);
     let (area, sum) = (area.sum::<f64>() / 1e6, stays.iter().sum::<f64>());
     assert!((area / sum - 1.0).abs() < 1e-6, "{area} and not {sum}");

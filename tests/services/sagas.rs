@@ -30,7 +30,7 @@ fn one_order() -> Json {
 }
 
 fn compensated_at(run: &Run) -> Vec<&str> {
-    let undos = run.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Undo { .. }));
+    let undos = run.records.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Undo { .. }));
     let mut services: Vec<_> =
         undos.filter_map(|call| run.homes[call.callee.0 as usize].service.as_deref()).collect();
     services.dedup();

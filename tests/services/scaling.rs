@@ -143,8 +143,11 @@ fn a_draining_worker_takes_no_message() {
     let faults = json!([{ "surge": { "where": ["c"], "factor": 12, "at": "0s", "for": "5s" } }]);
     let run = traced(&services, &json!({ "duration": "40s", "clients": clients, "faults": faults }));
     assert_eq!(desired(&run), "Desired replicas of w: 4 at first, 8 from 5s, 4 from 10s.");
-    let late =
-        run.exchanges.iter().filter(|call| run.name(call.callee) == "db-0" && call.made.as_nanos() > 11_000_000_000);
+    let late = run
+        .records
+        .exchanges
+        .iter()
+        .filter(|call| run.name(call.callee) == "db-0" && call.made.as_nanos() > 11_000_000_000);
     assert_eq!(late.map(|call| run.name(call.caller)).max(), Some("w-3"));
 }
 
@@ -153,7 +156,7 @@ fn the_backlog_is_read_at_the_leader_of_a_queue() {
     let scale = json!({ "target": { "messages": 5 }, "stabilize_down": "0s", "ready_after": "0s" });
     let (services, clients) = workers(json!({ "replicas": 3 }), json!("api"), json!([{ "wait": "500ms" }]), scale);
     let healthy = traced(&services, &json!({ "duration": "2s", "clients": clients }));
-    let leader = healthy.exchanges.last().map(|call| healthy.name(call.callee));
+    let leader = healthy.records.exchanges.last().map(|call| healthy.name(call.callee));
     let follower = if leader == Some("api-0") { "api-1" } else { "api-0" };
     for family in ["crash", "pause"] {
         // Some 90 messages are left at 15 s. Five workers take 150 in the next 15 s.

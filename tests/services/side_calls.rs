@@ -15,7 +15,10 @@ fn handler(steps: Json) -> Json {
 }
 
 fn calls_to<'r>(run: &'r Run, service: &'r str) -> impl Iterator<Item = &'r Exchange> {
-    run.exchanges.iter().filter(move |call| run.homes[call.callee.0 as usize].service.as_deref() == Some(service))
+    run.records
+        .exchanges
+        .iter()
+        .filter(move |call| run.homes[call.callee.0 as usize].service.as_deref() == Some(service))
 }
 
 fn once(request: &str) -> Json {

@@ -169,8 +169,11 @@ fn packet_loss_costs_time_instead_of_answers() {
     let run = run_file_traced(&file, 1);
     let is_late =
         |passage: &Passage| matches!(passage, Passage::Takes { time, .. } if *time >= Span::from_millis(203));
-    assert!((21..=59).contains(&run.messages.iter().filter(|it| is_late(&it.passage)).count()));
-    assert!(run.messages.iter().all(|it| it.passage != Passage::Lost), "the shrinker would turn it into a drop");
+    assert!((21..=59).contains(&run.records.messages.iter().filter(|it| is_late(&it.passage)).count()));
+    assert!(
+        run.records.messages.iter().all(|it| it.passage != Passage::Lost),
+        "the shrinker would turn it into a drop"
+    );
     assert_eq!(check(&run, "availability").verdict, Verdict::Holds);
     assert_says(&run.checks[0].explanation, &["waiting for a TCP retransmission", "the network had lost packets"]);
 

@@ -172,7 +172,7 @@ fn new_load_does_not_take_a_termination_back() {
     file["clients"]["app"]["operations"]["script"].as_array_mut().unwrap().push(job);
 
     let run = crate::support::run_file_traced(&file, 1);
-    let ready = run.gauges.iter().find(|gauge| gauge.name == "ready_replicas").unwrap();
+    let ready = run.records.gauges.iter().find(|gauge| gauge.name == "ready_replicas").unwrap();
     let starts = ready.steps.iter().filter(|&&(_, count)| count == 2).map(|(at, _)| at.as_nanos() / 1_000_000_000);
     assert_eq!((run.verdict, starts.collect::<Vec<_>>()), (Verdict::Refuted(Class::Safety), vec![15, 40]));
 }

@@ -39,13 +39,13 @@ fn count(run: &Run, name: &str, service: &str) -> u64 {
 
 /// The lag of a service's group at the start of a second.
 fn lag_at(run: &Run, service: &str, second: u64) -> u64 {
-    let gauge = run.gauges.iter().find(|gauge| gauge.name == "lag" && gauge.of == service).expect("a lag");
+    let gauge = run.records.gauges.iter().find(|gauge| gauge.name == "lag" && gauge.of == service).expect("a lag");
     gauge.steps.iter().rfind(|(at, _)| at.as_nanos() <= second * 1_000_000_000).map_or(0, |step| step.1)
 }
 
 /// The times of the appends that reached stores, in milliseconds.
 fn stored_at(run: &Run, store: &str) -> Vec<u64> {
-    let calls = run.exchanges.iter().filter(|call| run.name(call.callee).starts_with(store));
+    let calls = run.records.exchanges.iter().filter(|call| run.name(call.callee).starts_with(store));
     calls.map(|call| call.made.as_nanos() / 1_000_000).collect()
 }
 
@@ -101,7 +101,7 @@ fn a_batch_that_exceeds_max_poll_is_never_committed() {
         let from = json!({ "batch": batch, "commit_every": "0s", "max_poll": "1s" });
         let run = traced(&system(json!({}), consumer("x", 1, from, wait(97))), &load(100, 1, json!({})));
         let is_commit = |call: &&partita_host::Exchange| call.asked.0.kind() == "commit_offsets";
-        let commits = run.exchanges.iter().filter(is_commit);
+        let commits = run.records.exchanges.iter().filter(is_commit);
         let accepted = commits.filter(|call| matches!(call.ended, Some((_, Ok(Reply::Ok(_)))))).count();
         assert_eq!((accepted == 0, count(&run, "refused_commits", "a") > 0), (is_stuck, is_stuck));
     }
@@ -154,12 +154,12 @@ fn two_groups_have_keys_and_branches_of_their_own() {
     services["b"]["handler"]["from"]["group"] = json!("other");
     let run = traced(&services, &load(5, 2, json!({})));
     let is_done = |call: &&partita_host::Exchange| matches!(call.ended, Some((_, Ok(Reply::Ok(_)))));
-    let writes = run.exchanges.iter().filter(|call| run.name(call.callee).starts_with('x')).filter(is_done);
+    let writes = run.records.exchanges.iter().filter(|call| run.name(call.callee).starts_with('x')).filter(is_done);
     let keys: std::collections::BTreeSet<_> = writes.map(|call| call.asked.1.idempotency).collect();
     let last = run.history().operations.last().expect("an operation");
     assert_eq!(keys.len(), 2 * run.history().operations.iter().filter(|it| it.outcome.is_answered()).count());
     assert!(matches!(last.request, Request::Append { .. }));
-    let trees = run.spans.as_ref().expect("spans");
+    let trees = run.records.spans.as_ref().expect("spans");
     let (mut open, mut deliveries) = (Vec::from_iter(trees.roots_of("c")(last.number)), Vec::new());
     while let Some(index) = open.pop() {
         let span = trees.all()[index];

@@ -52,7 +52,7 @@ fn points_are_declared_in_order_and_by_the_name_of_their_kind() {
 type Measure = fn(&Run) -> u64;
 
 fn messages(run: &Run, kind: &str) -> u64 {
-    run.messages.iter().filter(|message| message.kind == kind).count() as u64
+    run.records.messages.iter().filter(|message| message.kind == kind).count() as u64
 }
 
 fn records(run: &Run, tag: Tag) -> u64 {
@@ -261,7 +261,8 @@ fn nobody_is_impatient_against_a_lease() {
     let votes = |reads: Value| {
         let maybe = json!({ "raft.impatient": { "ratio": 1, "start": "1s", "may_miss": true } });
         let run = run_file_traced(&scenario(&json!({ "raft": { "reads": reads } }), &maybe), 1);
-        run.messages
+        run.records
+            .messages
             .iter()
             .filter(|message| message.kind == "request_vote" && message.at.as_nanos() > 1_000_000_000)
             .count()

@@ -40,7 +40,7 @@ impl WitnessPath {
 
         // A run that was too large to record its requests names no setting, but its measures show where they waited.
         if settings.is_empty()
-            && !run.missing_records.is_empty()
+            && !run.records.missing_records.is_empty()
             && let Some(service) = service_with_most_waiting(run)
         {
             settings.extend(NamedSetting::capacity_of(service));
@@ -142,7 +142,7 @@ fn service_of<'a>(run: &'a Run, node: &str) -> Option<&'a String> {
 }
 
 fn service_with_most_waiting(run: &Run) -> Option<&String> {
-    let waiting = run.replica_loads.iter().filter(|load| !load.own_backlog.1.is_zero());
+    let waiting = run.facts.replica_loads.iter().filter(|load| !load.own_backlog.1.is_zero());
     run.homes[waiting.max_by_key(|load| load.own_backlog.1)?.node.0 as usize].service.as_ref()
 }
 

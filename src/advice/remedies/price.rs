@@ -87,7 +87,7 @@ impl PriceSheet {
             figures: BTreeMap::new(),
             refuted: BTreeSet::new(),
             unaudited: None,
-            lacks_audit: run.lacks_audit,
+            lacks_audit: run.facts.lacks_audit,
             guarantees: scenario.guarantees(),
             answered_reads,
             answered_writes: answered.count() - answered_reads,
@@ -115,8 +115,8 @@ impl PriceSheet {
         let aborts = run.history().operations.iter().filter(is_abort).count() as u64;
         sheet.count("aborted_transactions", Subject::Run, Concern::Clients, aborts);
 
-        sheet.unaudited = run.audit.iter().any(Finding::is_refuted).then(|| Box::new(sheet.clone()));
-        for finding in run.audit.iter().filter(|finding| finding.is_refuted()) {
+        sheet.unaudited = run.facts.audit.iter().any(Finding::is_refuted).then(|| Box::new(sheet.clone()));
+        for finding in run.facts.audit.iter().filter(|finding| finding.is_refuted()) {
             sheet.add_violations(finding);
         }
         sheet
@@ -155,7 +155,7 @@ impl PriceSheet {
 
     /// Without a deadline no write is late, but a change that leaves a backlog still has that price.
     fn add_backlogs(&mut self, run: &Run) {
-        for (service, &count) in &run.backlogs {
+        for (service, &count) in &run.facts.backlogs {
             self.count("unfinished_writes", Subject::Service(service.clone()), Concern::Work, count);
         }
     }

@@ -139,7 +139,7 @@ impl RemedySearch {
             duration: scenario.duration,
             has_only_scripts: scenario.has_only_scripts(),
             budget,
-            spent: SearchBudget { runs: 1, events: run.events + run.epilogue_events },
+            spent: SearchBudget { runs: 1, events: run.events + run.facts.epilogue_events },
             is_scarce: false,
             wanted_seeds: WANTED_SEEDS,
             fresh_seeds: FRESH_SEEDS,

@@ -193,13 +193,13 @@ impl Outcome {
             let group = faults.entry(fault.nemesis.as_ref().unwrap_or(&fault.id).clone()).or_default();
             group.is_generated = fault.nemesis.is_some();
             group.is_of_clocks = !group.is_generated && fault.tally.of(Touch::ClockReadings) == fault.touched;
-            group.untested_replicas += run.untested_replicas.get(&fault.id).unwrap_or(&0);
+            group.untested_replicas += run.facts.untested_replicas.get(&fault.id).unwrap_or(&0);
             group.planned += 1;
             group.effective += u64::from(fault.touched > 0);
         }
 
         let Run { seed, verdict, .. } = *run;
-        let events = run.events + run.epilogue_events + run.exposure.walk_events;
+        let events = run.events + run.facts.epilogue_events + run.facts.exposure.walk_events;
         let lacks_memory = run.ended_early == Some(End::MemorySpent);
         Self {
             seed,

@@ -74,7 +74,7 @@ pub(super) fn settle(runner: &mut Runner, seed: u64, steady: Span) -> Result<(),
 
 /// Returns the longest time that a request or a message has spent at a service so far.
 fn longest_job(facts: &DesignFacts, service: usize, run: &Run) -> Span {
-    let spans = run.spans.iter().flat_map(SpanTrees::all);
+    let spans = run.records.spans.iter().flat_map(SpanTrees::all);
     let own = spans.filter(|span| facts.services[service].nodes.contains(&(span.node.0 as usize)));
     let jobs = own.filter(|span| matches!(span.kind, SpanKind::Serve | SpanKind::Delivery));
     jobs.map(|job| job.end.since(job.start)).max().unwrap_or_default()

@@ -58,7 +58,7 @@ impl Contacts {
             rates: vec![0.0; run.names.len()],
             usages: BTreeMap::new(),
         };
-        let Some(trees) = &run.spans else { return contacts };
+        let Some(trees) = &run.records.spans else { return contacts };
         let is_in_window = |at: Time| window.contains(&at.since(Time::ZERO));
 
         for call in trees.all().iter().filter(|span| span.kind == SpanKind::Call && is_in_window(span.start)) {

@@ -133,7 +133,7 @@ impl Runner {
         };
 
         self.runs.fetch_add(1, Ordering::Relaxed);
-        self.events.fetch_add(run.events + run.epilogue_events, Ordering::Relaxed);
+        self.events.fetch_add(run.events + run.facts.epilogue_events, Ordering::Relaxed);
         Ok(run)
     }
 
@@ -187,12 +187,12 @@ impl Runner {
             findings: of_goals.iter().map(|it| it.checks.iter().min_by_key(|it| gravity(it)).cloned()).collect(),
             breakdown,
             had_effect: run.faults.iter().all(|fault| fault.touched > 0),
-            loads: run.replica_loads.clone(),
+            loads: run.facts.replica_loads.clone(),
             overloaded: (0..self.facts.services.len())
-                .filter(|&it| run.overloaded_services.contains(&self.facts.services[it].name))
+                .filter(|&it| run.facts.overloaded_services.contains(&self.facts.services[it].name))
                 .collect(),
             counts: self.facts.services.iter().map(|service| counts_of(&run, &service.name)).collect(),
-            events: run.events + run.epilogue_events,
+            events: run.events + run.facts.epilogue_events,
         };
         Ok((observation, run))
     }

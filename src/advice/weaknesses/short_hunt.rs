@@ -94,7 +94,7 @@ pub(super) fn conduct(
         let refuted = refuted_goal(&scenario, &run).filter(|&place| place < goals.len());
         if refuted.is_none() && run.verdict != Verdict::Refuted(Class::Crash) {
             *inconclusive += u64::from(!run.holds_as_far_as_exercised());
-            exercises.merge(run.exercises);
+            exercises.merge(run.facts.exercises);
             seed += 1;
             continue;
         }

@@ -55,13 +55,13 @@ impl Fates {
             Passage::Takes { time, .. } => Some(time),
             Passage::Lost | Passage::Barred => None,
         };
-        let usual = run.messages.iter().filter_map(time).min().unwrap_or(USUAL).min(USUAL);
+        let usual = run.records.messages.iter().filter_map(time).min().unwrap_or(USUAL).min(USUAL);
         let fate = |message: &SentMessage| FrozenFate {
             route: (message.from, message.to, message.kind),
             origin: lineage.origin(message, run),
             passage: message.passage.clone(),
         };
-        let messages = run.messages.iter().map(fate).collect();
+        let messages = run.records.messages.iter().map(fate).collect();
         Self { usual, messages, names: run.names.clone(), lineage }
     }
 

@@ -34,7 +34,7 @@ impl Lineage {
         let places = history.operations.iter().map(id).zip(0..).gather();
         let mut origins: BTreeMap<Route, Vec<_>> = BTreeMap::new();
         let found = Origins::of_run(run);
-        for message in &run.messages {
+        for message in &run.records.messages {
             let of_route = origins.entry(route(message, run)).or_default();
             of_route.push(found.of(message));
         }

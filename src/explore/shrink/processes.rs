@@ -65,7 +65,7 @@ fn remove_parts(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         keep_last_faults(shrinker)?;
     }
     faults(shrinker, Shrinker::ask)?;
-    if shrinker.size().faults > 2 && !shrinker.run.sites.of_faults.is_empty() {
+    if shrinker.size().faults > 2 && !shrinker.run.facts.sites.of_faults.is_empty() {
         // Some faults may matter only because they delay a recovery until the instant of the next.
         at_first_points(shrinker, |shrinker| faults(shrinker, Shrinker::ask))?;
     }

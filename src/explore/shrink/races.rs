@@ -89,7 +89,7 @@ fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, r
             }
             let needs = Needs { only_checks: Some(&[shrinker.target().check.as_str()]), ..Needs::CAUSES };
             let Ok(run) = short.run_with(seeds.below(SEEDS), needs) else { break };
-            spent += run.events + run.epilogue_events + OVERHEAD;
+            spent += run.events + run.facts.epilogue_events + OVERHEAD;
 
             if shrinker.is_alike(&run) {
                 failures += 1;

@@ -24,7 +24,7 @@ pub(super) struct RoughRuns {
 impl RoughRuns {
     pub(super) fn prepare(&self, candidate: Scenario, best: &Run) -> Scenario {
         let mut aims = BTreeMap::new();
-        for (id, hit) in &best.sites.of_faults {
+        for (id, hit) in &best.facts.sites.of_faults {
             let near = Span::from_nanos(hit.interval.as_nanos() / 2).min(LONGEST_LEAD);
             aims.insert(
                 id.clone(),
@@ -41,7 +41,7 @@ impl RoughRuns {
         let Some(entries) = candidate["faults"].as_array_mut() else { return };
         entries.retain_mut(|entry| {
             let Some(report) = run.faults.iter().find(|report| entry["id"] == report.id) else { return true };
-            if let (Some(start), true) = (report.start, run.sites.of_faults.contains_key(&report.id)) {
+            if let (Some(start), true) = (report.start, run.facts.sites.of_faults.contains_key(&report.id)) {
                 entry[report.kind]["at"] = json!(start.to_string());
             }
             report.started

@@ -383,7 +383,7 @@ impl<'a> Shrinker<'a> {
         let scenario = is_wanted.then(|| self.read(candidate).ok()).flatten();
         let needs = Needs { only_checks: Some(&[self.target.check.as_str()]), ..Needs::FIGURES };
         let run = scenario.and_then(|scenario| scenario.run_with(scenario.seed, needs).ok());
-        Continue(run.map_or((0, false), |run| (run.events + run.epilogue_events, self.has_target(&run))))
+        Continue(run.map_or((0, false), |run| (run.events + run.facts.epilogue_events, self.has_target(&run))))
     }
 
     /// Gives the best scenario this `settle`, unless it is null or the failure then changes.
@@ -422,7 +422,7 @@ impl<'a> Shrinker<'a> {
         if !self.is_alike(&run) {
             return None;
         }
-        if !run.has_skipped_epilogue {
+        if !run.facts.has_skipped_epilogue {
             return Some(run);
         }
 
@@ -471,7 +471,7 @@ impl<'a> Shrinker<'a> {
     }
 
     fn set_run(&mut self, run: Run) {
-        if self.run.has_dropped_requests {
+        if self.run.records.has_dropped_requests {
             self.cause = largest_cause(&run);
         }
         self.run = run;
@@ -480,7 +480,7 @@ impl<'a> Shrinker<'a> {
     /// Whether a run fails as the original does: by the same expectation, and for the same largest cause.
     pub(super) fn is_alike(&self, run: &Run) -> bool {
         // The cause of a run that is too large to record its requests shows only in a smaller one.
-        let accepts_any_cause = self.accepts_any_anomaly || self.run.has_dropped_requests;
+        let accepts_any_cause = self.accepts_any_anomaly || self.run.records.has_dropped_requests;
         self.has_target(run)
             && (self.clause.is_none() || refuted_clause(run) == self.clause)
             && (accepts_any_cause || largest_cause(run) == self.cause)

@@ -69,7 +69,7 @@ impl<'a> Messages<'a> {
         let mut by_record = BTreeMap::new();
         for mut message in (0..run.trace.records().len()).filter_map(|record| peer_message(run, record)) {
             message.is_named_by_fault = named.contains(&(Some(message.cause as u64), message.to, message.kind));
-            let futility = run.futile_segments.get(&message.record);
+            let futility = run.records.futile_segments.get(&message.record);
             message.is_lost |= futility == Some(&FutileSegment::Ignored);
 
             // The host drops a SYN that it refuses, so that one has arrived.

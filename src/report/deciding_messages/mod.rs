@@ -113,7 +113,7 @@ pub(super) fn horizon(run: &Run, check: &Check) -> Time {
     let answers = || witness().filter(|operation| operation.outcome.is_answered());
     let has_wrong_answer = answers().any(|operation| operation.request.is_read());
     let last_answer = answers().map(|operation| operation.completed).max().filter(|_| has_wrong_answer);
-    last_answer.or(run.first_violation).unwrap_or(Time::MAX)
+    last_answer.or(run.facts.first_violation).unwrap_or(Time::MAX)
 }
 
 /// Returns the place of the group that a message joins, among the groups from the latest one backwards. A delivery never moves

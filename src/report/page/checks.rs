@@ -87,7 +87,7 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "drawings": history.drawings(&drawn, finding.check == "linearizable"),
         "faults": named_faults(&cause),
         "lostWrite": drawn.links.first().filter(|link| link.kind == "lost" && !link.is_representative).and_then(|link| place(link.from)),
-        "violatedAt": run.first_violation.filter(|_| finding.check == "invariants" && is_anomaly).map(|at| at.as_nanos()),
+        "violatedAt": run.facts.first_violation.filter(|_| finding.check == "invariants" && is_anomaly).map(|at| at.as_nanos()),
         "outdatedRead": outdated.map(|(read, newer)| json!({ "read": read, "newer": newer })),
     })
 }

@@ -109,7 +109,7 @@ fn run<'a>(side: &Side<'a>, object: Option<Key>) -> LazyJson<'a> {
         "levels": levels.json(),
         "described": { "services": run.resolved["services"], "clients": run.resolved["clients"] },
     });
-    if let Some(window) = run.trace_window {
+    if let Some(window) = run.records.trace_window {
         let [from, to] = [window.from, window.until.unwrap_or(run.simulated)].map(|at| integer(at.as_nanos()));
         small["excerpt"] = json!({ "from": from, "to": to });
     }
@@ -304,7 +304,7 @@ fn requests(name: &str, run: &Run, shown: &[usize], sampled: &[usize], texts: &m
         let legs: Vec<_> = legs.iter().map(|leg| self::leg(leg, texts)).collect();
         let operation = &operations[shown[place]];
         let endpoint = run.recording.endpoint(operation.client, operation.number);
-        let endpoint = endpoint.and_then(|id| run.endpoints.names.get(&id));
+        let endpoint = endpoint.and_then(|id| run.records.endpoints.names.get(&id));
         requests.push(json!({ "operation": place, "why": why, "endpoint": endpoint, "legs": legs }));
     });
     requests
@@ -335,14 +335,14 @@ fn slices(run: &Run, scenario: &Scenario, stale: &BTreeSet<usize>) -> Value {
     for &read in stale {
         stale_counts[(run.history().operations[read].intended.as_nanos() / width.as_nanos()) as usize] += 1;
     }
-    let traffic = match run.trace_window {
+    let traffic = match run.records.trace_window {
         None => traffic(&run.trace, width),
-        Some(_) => run.traffic.clone().unwrap_or_default(),
+        Some(_) => run.records.traffic.clone().unwrap_or_default(),
     };
     let latencies = histogram(&run.metrics);
     let counts = |counts: &[u64]| counts.iter().map(|&count| integer(count)).collect::<Vec<_>>();
     let dropped = traffic.dropped.iter().map(|(&cause, ends)| (cause.to_owned(), json!(counts(ends))));
-    let gauges = run.gauges.iter().map(|gauge| {
+    let gauges = run.records.gauges.iter().map(|gauge| {
         json!({ "name": gauge.name, "of": gauge.of, "values": counts(&greatest(&gauge.steps, width, slices.len())) })
     });
     let count = |of: &dyn Fn(&Slice) -> u64| slices.iter().map(|slice| integer(of(slice))).collect::<Vec<_>>();

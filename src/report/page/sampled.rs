@@ -31,7 +31,7 @@ pub(super) fn sampled(run: &Run, warm_up: u64, shown: &[usize], moments: &[Value
         places.extend(0..loaded);
     } else {
         let end = operation(loaded - 1).invoked.as_nanos();
-        let window = run.trace_window;
+        let window = run.records.trace_window;
         let begin = window.map_or(warm_up, |window| window.from.as_nanos());
         let end = window.and_then(|window| window.until).map_or(end, |until| until.as_nanos().min(end));
 

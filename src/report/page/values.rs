@@ -57,7 +57,7 @@ struct Track {
 /// - `replicas`: `[replica, changes]` for each that could hold the object. A change is `[instant, value, unsynced, log]`, and its value is
 ///   in the table of texts, or null while the replica is down or recovering. An empty log is left out.
 pub(super) fn values(scenario: &Scenario, run: &Run, shared: Option<Key>, texts: &mut TextPool) -> Json {
-    if shared.is_none() || run.trace_window.is_some() {
+    if shared.is_none() || run.records.trace_window.is_some() {
         return Json::Null;
     }
 

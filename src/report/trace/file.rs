@@ -73,8 +73,8 @@ impl<'a> TraceHeader<'a> {
             zones: run.homes.iter().map(|home| home.zone.clone()).collect(),
             faults: faults(run),
             operations: Operations::of(run),
-            payloads: run.payloads.iter().map(StoredPayload::of).collect(),
-            truncated: run.trace_window.map(|window| Truncation {
+            payloads: run.records.payloads.iter().map(StoredPayload::of).collect(),
+            truncated: run.records.trace_window.map(|window| Truncation {
                 from_ns: window.from.as_nanos(),
                 until_ns: window.until.map(Time::as_nanos),
                 run_digest: digest(run.digest().value()),

@@ -123,7 +123,7 @@ impl<'de> Deserialize<'de> for Operations<'_> {
 
 /// Returns the indices in the history of the operations that a run's trace has, ascending.
 pub(crate) fn traced_operations(run: &Run) -> Vec<usize> {
-    let window = run.trace_window;
+    let window = run.records.trace_window;
     let operations = run.history().operations.iter().take(run.recording.calls.len()).enumerate();
     operations.filter(|(_, it)| window.is_none_or(|window| window.covers(it))).map(|(index, _)| index).collect()
 }
@@ -151,7 +151,7 @@ impl RunOperations<'_> {
         TraceOperation {
             id: run.history().id(operation),
             request: operation.request.to_string(),
-            endpoint: endpoint.and_then(|endpoint| run.endpoints.names.get(&endpoint).cloned()),
+            endpoint: endpoint.and_then(|endpoint| run.records.endpoints.names.get(&endpoint).cloned()),
             invoked_ns: operation.invoked.as_nanos(),
             completed_ns: operation.completed.as_nanos(),
             outcome: outcome.to_owned(),
@@ -165,9 +165,9 @@ impl RunOperations<'_> {
 
     fn with_spans(&self, place: usize) -> TraceOperation {
         let head = self.head(place);
-        let Some((trees, root)) = self.run.spans.as_ref().zip(self.root(place)) else { return head };
+        let Some((trees, root)) = self.run.records.spans.as_ref().zip(self.root(place)) else { return head };
 
-        let endpoints = &self.run.endpoints;
+        let endpoints = &self.run.records.endpoints;
         let endpoint_of = |call: CallId| {
             if head.calls.contains(&call.number()) {
                 return head.endpoint.clone();
@@ -181,7 +181,7 @@ impl RunOperations<'_> {
     fn root(&self, place: usize) -> Option<usize> {
         let history = self.run.history();
         let operation = &history.operations[self.traced[place]];
-        self.run.spans.as_ref()?.roots_of(&history.clients[operation.client as usize])(operation.number)
+        self.run.records.spans.as_ref()?.roots_of(&history.clients[operation.client as usize])(operation.number)
     }
 
     fn place_of_root(&self, root: usize) -> Option<usize> {

@@ -95,7 +95,7 @@ pub(super) fn median(mut spans: Vec<Span>) -> Option<Span> {
 fn mean_hop(run: &Run) -> Span {
     let mut total = Span::ZERO;
     let mut count = 0;
-    for message in &run.messages {
+    for message in &run.records.messages {
         if let Passage::Takes { time, .. } = message.passage {
             total = total + time;
             count += 1;

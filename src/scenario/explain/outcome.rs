@@ -70,8 +70,6 @@ pub struct Run {
     pub events: u64,
     /// A hash of the final state of all nodes and disks.
     pub final_state: u64,
-    /// The run's coverage: rare paths, roles, and the states of nodes hit by faults.
-    pub covered: Covered,
     /// The points that were switched on, by name, and how often nodes passed and took each.
     pub points: Vec<(String, Point)>,
     /// How often each rare path was reached.
@@ -82,24 +80,84 @@ pub struct Run {
     pub homes: Vec<Home>,
     /// The digest, and the records if the trace was kept.
     pub trace: Trace,
-    /// All sent messages in order, if the trace was kept.
-    pub messages: Vec<SentMessage>,
-    /// All calls by number, if the trace was kept and services call each other.
-    pub exchanges: Vec<Exchange>,
-    /// The gauges of services and clients over time, if records were requested.
-    pub gauges: Vec<Gauge>,
     /// The statistics of each guard.
     pub guards: Vec<GuardUse>,
     /// The scenario with defaults, the seed and every choice of the faults filled in.
     pub resolved: Value,
     /// The logs and the executables of real processes.
     pub processes: ExternalRecords,
+    /// The phase of each expectation, and the number of its checks. One without `of` has a check for each service that it concerns.
+    pub expectations: Vec<(Phase, usize)>,
+    /// The note that says where the slowest requests spent their time. Short reports leave it out.
+    pub latency_note: Option<String>,
+    /// The notes on mistakes in the code of a kind, which property tests print.
+    pub mistakes: Vec<String>,
+    /// The notes on services that chaos spares, which property tests print after the mistakes.
+    pub spared_by_chaos: Vec<String>,
+    /// The histories that an application's data checks judged, as tuples of service name, store names and history.
+    pub judged_histories: Vec<(String, String, History)>,
+    /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
+    pub overdue: Vec<(u32, Time)>,
+    /// The estimated memory of the run without its optional records.
+    pub needed_memory: u64,
+    /// The assertions that real processes have reported, by their messages.
+    pub assertions: BTreeMap<String, Assertion>,
+    /// The likely causes, if another run of the same seed has differed.
+    pub divergence: DivergenceClues,
+    /// Whether a service is of a kind that the user has written.
+    pub has_own_kinds: bool,
+    /// The turns of each fault that hits nodes one after the other, by its id.
+    pub turns: BTreeMap<String, Vec<Stage>>,
+    /// The records that traces, pages and tables read.
+    pub records: RunRecords,
+    /// The facts that hunts, reviews and the search for repairs read.
+    pub facts: SearchFacts,
+}
+
+/// The records of a run beside its trace. Most are empty unless its caller has asked for them.
+#[derive(Clone, Debug)]
+pub struct RunRecords {
+    /// All sent messages in order, if the trace was kept.
+    pub messages: Vec<SentMessage>,
+    /// All calls by number, if the trace was kept and services call each other.
+    pub exchanges: Vec<Exchange>,
+    /// The gauges of services and clients over time, if records were requested.
+    pub gauges: Vec<Gauge>,
+    /// The span trees of the requests, if the run kept its trace or was asked for them.
+    pub spans: Option<SpanTrees>,
+    /// The endpoints, if the run kept its trace.
+    pub endpoints: CallEndpoints,
+    /// The part of the run that the trace and the spans cover, if they are an excerpt.
+    pub trace_window: Option<TraceWindow>,
+    /// The messages of the whole run over time, if the trace is an excerpt for a page.
+    pub traffic: Option<Traffic>,
+    /// The remarks of async nodes, if the run kept its trace.
+    pub remarks: Vec<Remark>,
+    /// The segments that have brought their processes nothing, by their records.
+    pub futile_segments: BTreeMap<usize, FutileSegment>,
+    /// The bytes of the segments in the trace, in the order of their records.
+    pub payloads: Vec<TracedPayload>,
+    /// The unfinished tasks of each async node at the end, if the run kept its trace.
+    pub waiting_tasks: Vec<(NodeId, String)>,
+    /// The series of all replicas, if they were asked for.
+    pub replica_columns: Vec<ReplicaColumn>,
+    /// For each operation of the history, the time that it has spent in waiting lines, if that was asked for and recorded.
+    pub waiting_times: Vec<Option<Span>>,
+    /// The notes on records that were too large to keep. They are also among the notes of the run.
+    pub missing_records: Vec<String>,
+    /// Whether the run began to record its requests, and had to drop them.
+    pub has_dropped_requests: bool,
+}
+
+/// What a search needs to know of a run, besides its checks and figures.
+#[derive(Clone, Debug)]
+pub struct SearchFacts {
+    /// The run's coverage: rare paths, roles, and the states of nodes hit by faults.
+    pub covered: Covered,
     /// The crash sites that they have reached, and the faults at those.
     pub sites: ReachedSites,
     /// Whether a hunt has made this run to judge the availability after faults.
     pub judges_recovery: bool,
-    /// The phase of each expectation, and the number of its checks. One without `of` has a check for each service that it concerns.
-    pub expectations: Vec<(Phase, usize)>,
     /// The findings of the checks that an [audit](crate::Scenario::audited) has added.
     pub audit: Vec<Finding>,
     /// The things on which its checks depend, and whether it has exercised each.
@@ -120,62 +178,18 @@ pub struct Run {
     pub exposure: Exposure,
     /// The `settle` that a repair may need, if a deep run with consumers has violated safety.
     pub(crate) ample_settle: Option<Span>,
-    /// The span trees of the requests, if the run kept its trace or was asked for them.
-    pub spans: Option<SpanTrees>,
-    /// The note that says where the slowest requests spent their time. Short reports leave it out.
-    pub latency_note: Option<String>,
-    /// The notes on mistakes in the code of a kind, which property tests print.
-    pub mistakes: Vec<String>,
-    /// The notes on services that chaos spares, which property tests print after the mistakes.
-    pub spared_by_chaos: Vec<String>,
-    /// The histories that an application's data checks judged, as tuples of service name, store names and history.
-    pub judged_histories: Vec<(String, String, History)>,
-    /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
-    pub overdue: Vec<(u32, Time)>,
-    /// The load of each replica, from the end of the warm-up to the end of the load.
-    pub replica_loads: Vec<ReplicaLoad>,
-    /// The series of all replicas, if they were asked for.
-    pub replica_columns: Vec<ReplicaColumn>,
-    /// For each operation of the history, the time that it has spent in waiting lines, if that was asked for and recorded.
-    pub waiting_times: Vec<Option<Span>>,
-    /// The endpoints, if the run kept its trace.
-    pub endpoints: CallEndpoints,
-    /// The part of the run that the trace and the spans cover, if they are an excerpt.
-    pub trace_window: Option<TraceWindow>,
-    /// The messages of the whole run over time, if the trace is an excerpt for a page.
-    pub traffic: Option<Traffic>,
-    /// The notes on records that were too large to keep. They are also among the notes of the run.
-    pub missing_records: Vec<String>,
-    /// Whether the run began to record its requests, and had to drop them.
-    pub has_dropped_requests: bool,
-    /// The estimated memory of the run without its optional records.
-    pub needed_memory: u64,
-    /// Whether the run or its epilogue has ended at the memory limit.
-    pub(crate) has_spent_memory: bool,
+    /// Whether the deep search has changed nothing but the order of tasks, so that all expectations apply.
+    pub only_reorders_tasks: bool,
     /// The time at which a replica first violated an invariant.
     pub first_violation: Option<Time>,
     /// The replicas that `heal` has stopped because they are outside the core.
     pub outside_the_core: Vec<NodeId>,
-    /// The remarks of async nodes, if the run kept its trace.
-    pub remarks: Vec<Remark>,
-    /// The segments that have brought their processes nothing, by their records.
-    pub futile_segments: BTreeMap<usize, FutileSegment>,
-    /// The bytes of the segments in the trace, in the order of their records.
-    pub payloads: Vec<TracedPayload>,
-    /// The assertions that real processes have reported, by their messages.
-    pub assertions: BTreeMap<String, Assertion>,
-    /// The likely causes, if another run of the same seed has differed.
-    pub divergence: DivergenceClues,
-    /// The unfinished tasks of each async node at the end, if the run kept its trace.
-    pub waiting_tasks: Vec<(NodeId, String)>,
-    /// Whether the deep search has changed nothing but the order of tasks, so that all expectations apply.
-    pub only_reorders_tasks: bool,
-    /// Whether a service is of a kind that the user has written.
-    pub has_own_kinds: bool,
-    /// The turns of each fault that hits nodes one after the other, by its id.
-    pub turns: BTreeMap<String, Vec<Stage>>,
+    /// The load of each replica, from the end of the warm-up to the end of the load.
+    pub replica_loads: Vec<ReplicaLoad>,
     /// For each rollout whose untested replicas do not make the run inconclusive, their number.
     pub untested_replicas: BTreeMap<String, usize>,
+    /// Whether the run or its epilogue has ended at the memory limit.
+    pub(crate) has_spent_memory: bool,
 }
 
 impl Run {
@@ -251,7 +265,7 @@ impl Run {
     #[must_use]
     pub fn for_keeping(&self, file: &Value) -> Value {
         let mut kept = file.clone();
-        if let Some(settle) = self.ample_settle {
+        if let Some(settle) = self.facts.ample_settle {
             kept["settle"] = settle.to_string().into();
         }
         kept
@@ -263,11 +277,11 @@ impl Run {
     }
 
     /// Whether the run holds, or lacks only things that other seeds may exercise. A search that counts it as a pass has to merge its
-    /// [`exercises`](Self::exercises) with theirs.
+    /// [`exercises`](SearchFacts::exercises) with theirs.
     pub fn holds_as_far_as_exercised(&self) -> bool {
         self.verdict == Verdict::Holds
             || self.verdict == Verdict::Inconclusive
-                && !self.exercises.are_complete()
+                && !self.facts.exercises.are_complete()
                 && self.checks.iter().all(|check| holds_as_far_as_exercised(&check.finding))
     }
 
@@ -278,7 +292,7 @@ impl Run {
 
     /// Adds a note on a record that was too large to keep.
     pub fn note_missing_record(&mut self, note: String) {
-        self.missing_records.push(note.clone());
+        self.records.missing_records.push(note.clone());
         self.notes.push(note);
     }
 }

@@ -197,7 +197,7 @@ impl Run {
 
     /// Returns each service's peak of unready replicas and its first restart.
     fn health(&self) -> impl Iterator<Item = Turn> {
-        self.gauges.iter().filter_map(|Gauge { name, of, steps }| {
+        self.records.gauges.iter().filter_map(|Gauge { name, of, steps }| {
             // Skip steps with no duration, which occur when a new replica passes its first probe immediately.
             let ends = steps.iter().skip(1).map(|&(at, _)| at).chain([Time::MAX]);
             let lasting = steps.iter().zip(ends).filter(|&(&(at, count), end)| count > 0 && at < end).map(|it| *it.0);
@@ -216,7 +216,10 @@ impl Run {
     /// Returns the calls between services, each with the service names of its caller and callee.
     fn calls(&self) -> impl Iterator<Item = (&str, &str, &Exchange)> {
         let service = |node: NodeId| self.homes.get(node.0 as usize)?.service.as_deref();
-        self.exchanges.iter().filter_map(move |call| Some((service(call.caller)?, service(call.callee)?, call)))
+        self.records
+            .exchanges
+            .iter()
+            .filter_map(move |call| Some((service(call.caller)?, service(call.callee)?, call)))
     }
 
     /// Finds the first thundering herd: many calls that a cache makes for one missing object before it receives an answer.
@@ -270,7 +273,7 @@ impl Run {
     }
 
     fn longest(&self) -> Option<Turn> {
-        let queues = self.gauges.iter().filter(|gauge| [FOR_CORE, WAITING, MESSAGES].contains(&gauge.name));
+        let queues = self.records.gauges.iter().filter(|gauge| [FOR_CORE, WAITING, MESSAGES].contains(&gauge.name));
         let highest = queues.filter_map(|gauge| {
             let (at, length) =
                 gauge.steps.iter().copied().reduce(|most, step| if step.1 > most.1 { step } else { most })?;

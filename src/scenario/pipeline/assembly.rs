@@ -8,7 +8,7 @@ use partita_kernel::{Gather, Time};
 
 use crate::explain::findings::Check;
 use crate::explain::mistakes::spared_by_chaos;
-use crate::explain::outcome::Run;
+use crate::explain::outcome::{Run, RunRecords, SearchFacts};
 use crate::model::memory::note_on_dropped_requests;
 use crate::observe::coverage::Covered;
 use crate::observe::exposure::Exposure;
@@ -29,46 +29,13 @@ pub(super) fn assemble(
     needs: Needs<'_>,
 ) -> Run {
     let scenario = finished.scenario;
-    let spared_by_chaos = spared_by_chaos(scenario).collect();
-    let load = finished.load_in(Phase::Always);
-    let replica_loads = load.loads(&load.nodes(None));
-
-    let keeps_spans = !sealed.explains_work && (finished.has_trace() || needs.requests && needs.requires_records);
-    let spans = if keeps_spans { finished.spans.take() } else { sealed.spans_of_trace };
-
-    let ends = finished.ending.epilogue.iter().map(|epilogue| &epilogue.ended_early);
-    let has_spent_memory = ends.chain([&finished.ended_early]).any(|end| *end == Some(End::MemorySpent));
-    let missing_records = Vec::from_iter(note_on_requests(&finished));
-    explained.notes.extend(missing_records.clone());
-    let epilogue_events = finished.latest_simulation().events() - finished.simulation.events();
-
     let verdict = Check::verdict_of(&explained.checks);
-    let is_unsafe = matches!(verdict.class(), Some(Class::Safety | Class::Crash));
-    let redelivery = scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
-    let ample_settle = redelivery.map(|redelivery| finished.settle + scenario.duration + redelivery);
+    let facts = search_facts(&finished, &sealed, &mut explained, verdict);
+    let mut records = take_records(&mut finished, sealed, &mut explained, needs);
+    explained.notes.extend(records.missing_records.clone());
 
-    let exposure = Exposure::of(&finished);
-    let sites = ReachedSites::of(&finished);
-    let waiting_tasks = waiting_tasks(&finished);
-    let untested_replicas = unfinished_rollouts(&finished)
-        .filter(|rollout| !rollout.is_gap)
-        .map(|rollout| (rollout.report.id.clone(), rollout.untested.len()))
-        .gather();
     let turns = finished.faults.iter().zip(finished.injector.turns()).filter(|(_, turns)| !turns.is_empty());
     let turns = turns.map(|(fault, turns)| (fault.id.clone(), turns.to_vec())).gather();
-    let backlogs = backlogs(&finished);
-    let overloaded_services = overloaded_services(&finished);
-    let has_unfinished_work = !finished.ending.unfinished_work().is_empty();
-
-    let (gauges, exchanges) = if finished.has_trace() {
-        let gauges = [gauges(scenario, &finished.simulation), finished.life_cycles.gauges(scenario)].concat();
-        (gauges, sealed.calls_of_trace.unwrap_or_else(|| finished.simulation.take_exchanges()))
-    } else {
-        Default::default()
-    };
-    let remarks = finished.simulation.take_remarks();
-    let futile_segments = finished.simulation.take_futile_segments();
-    let payloads = finished.simulation.take_payloads();
     let mut processes = finished.processes.as_ref().map(|it| it.take_records()).unwrap_or_default();
     if let (Some(machines), true, Verdict::Refuted(_)) = (&finished.processes, needs.data_folders, verdict) {
         processes.data_folders = machines.archive_data_folders();
@@ -78,19 +45,14 @@ pub(super) fn assemble(
     let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
     let resolved = if needs.explanations { resolved(&finished, &names) } else { Default::default() };
     let final_state = if needs.final_state { simulation.final_state() } else { 0 };
-
-    let covered = Covered::by(scenario, simulation, &finished.homes, &finished.faults);
     let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
     let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
-    let first_violation = simulation.violations().first().map(|violation| violation.at);
     let reached = simulation.reached().collect();
-    let cancellation = finished
-        .ending
-        .epilogue
-        .and_then(|epilogue| epilogue.ended_early)
-        .or(finished.aftermath.ended_early)
-        .filter(|end| *end == End::Cancelled);
+
+    let later_end =
+        finished.ending.epilogue.and_then(|epilogue| epilogue.ended_early).or(finished.aftermath.ended_early);
     let (trace, messages) = finished.simulation.into_trace();
+    records.messages = messages;
     let (figures, populations) = finished.figures.into_inner().unwrap_or_default();
 
     Run {
@@ -109,63 +71,102 @@ pub(super) fn assemble(
         only_figures: needs.only_figures,
         faults: finished.faults,
         census,
-        ended_early: finished.ended_early.or(cancellation),
+        ended_early: finished.ended_early.or(later_end.filter(|end| *end == End::Cancelled)),
         simulated,
         events,
         final_state,
-        covered,
         points,
         reached,
         names,
         homes: finished.homes,
         trace,
-        messages,
-        exchanges,
-        gauges,
         guards: finished.guards,
         resolved,
         processes,
-        sites,
-        judges_recovery: scenario.tour.as_ref().is_some_and(|tour| tour.load_after.is_some()),
         turns,
-        untested_replicas,
-        remarks,
-        futile_segments,
-        payloads,
         assertions: finished.aftermath.assertions,
         divergence: Default::default(),
-        waiting_tasks,
-        only_reorders_tasks: scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
-        exposure,
-        ample_settle,
         expectations: explained.expectations,
-        audit: explained.audit,
-        exercises: explained.exercises,
-        lacks_audit: false,
-        epilogue_events,
-        backlogs,
-        overloaded_services,
-        has_unfinished_work,
-        has_skipped_epilogue: sealed.has_skipped_epilogue,
-        spans,
         latency_note: explained.latency_note,
         mistakes: explained.mistakes,
-        spared_by_chaos,
+        spared_by_chaos: spared_by_chaos(scenario).collect(),
         judged_histories: explained.judged_histories,
         overdue: finished.overdue,
-        replica_loads,
-        replica_columns: Vec::new(),
-        waiting_times: explained.waiting_times,
+        needed_memory: finished.footprint.needed(),
+        has_own_kinds: scenario.has_own_kinds,
+        records,
+        facts,
+    }
+}
+
+fn search_facts(run: &FinishedRun<'_>, sealed: &Sealed, explained: &mut Explained, verdict: Verdict) -> SearchFacts {
+    let FinishedRun { scenario, simulation, .. } = run;
+    let load = run.load_in(Phase::Always);
+    let mut ends = run.ending.epilogue.iter().map(|epilogue| &epilogue.ended_early).chain([&run.ended_early]);
+    let partial_rollouts = unfinished_rollouts(run).filter(|rollout| !rollout.is_gap);
+
+    let is_unsafe = matches!(verdict.class(), Some(Class::Safety | Class::Crash));
+    let redelivery = scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
+
+    SearchFacts {
+        covered: Covered::by(scenario, simulation, &run.homes, &run.faults),
+        sites: ReachedSites::of(run),
+        judges_recovery: scenario.tour.as_ref().is_some_and(|tour| tour.load_after.is_some()),
+        audit: std::mem::take(&mut explained.audit),
+        exercises: std::mem::take(&mut explained.exercises),
+        lacks_audit: false,
+        epilogue_events: run.latest_simulation().events() - simulation.events(),
+        backlogs: backlogs(run),
+        overloaded_services: overloaded_services(run),
+        has_unfinished_work: !run.ending.unfinished_work().is_empty(),
+        has_skipped_epilogue: sealed.has_skipped_epilogue,
+        exposure: Exposure::of(run),
+        ample_settle: redelivery.map(|redelivery| run.settle + scenario.duration + redelivery),
+        only_reorders_tasks: scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
+        first_violation: simulation.violations().first().map(|violation| violation.at),
+        outside_the_core: run.frozen.clone(),
+        replica_loads: load.loads(&load.nodes(None)),
+        untested_replicas: partial_rollouts
+            .map(|rollout| (rollout.report.id.clone(), rollout.untested.len()))
+            .gather(),
+        has_spent_memory: ends.any(|end| *end == Some(End::MemorySpent)),
+    }
+}
+
+/// Takes the records out of a run, except for its messages, which come with its trace.
+fn take_records(
+    run: &mut FinishedRun<'_>,
+    sealed: Sealed,
+    explained: &mut Explained,
+    needs: Needs<'_>,
+) -> RunRecords {
+    let missing_records = Vec::from_iter(note_on_requests(run));
+    let waiting_tasks = waiting_tasks(run);
+    let keeps_spans = !sealed.explains_work && (run.has_trace() || needs.requests && needs.requires_records);
+
+    let (gauges, exchanges) = if run.has_trace() {
+        let gauges = [gauges(run.scenario, &run.simulation), run.life_cycles.gauges(run.scenario)].concat();
+        (gauges, sealed.calls_of_trace.unwrap_or_else(|| run.simulation.take_exchanges()))
+    } else {
+        Default::default()
+    };
+
+    RunRecords {
+        messages: Vec::new(),
+        exchanges,
+        gauges,
+        spans: if keeps_spans { run.spans.take() } else { sealed.spans_of_trace },
         endpoints: sealed.endpoints,
         trace_window: None,
         traffic: None,
+        remarks: run.simulation.take_remarks(),
+        futile_segments: run.simulation.take_futile_segments(),
+        payloads: run.simulation.take_payloads(),
+        waiting_tasks,
+        replica_columns: Vec::new(),
+        waiting_times: std::mem::take(&mut explained.waiting_times),
         has_dropped_requests: !missing_records.is_empty(),
         missing_records,
-        needed_memory: finished.footprint.needed(),
-        has_spent_memory,
-        first_violation,
-        outside_the_core: finished.frozen,
-        has_own_kinds: scenario.has_own_kinds,
     }
 }
 

@@ -118,14 +118,14 @@ impl RecordedWindow {
         let delivered = traffic.remove(&None).unwrap_or_else(|| vec![0; slices]);
         let dropped = traffic.into_iter().filter_map(|(cause, counts)| Some((cause?, counts))).collect();
 
-        run.trace_window = Some(window);
-        run.spans = spans;
-        run.endpoints = endpoints;
-        run.traffic = gauges.is_some().then_some(Traffic { delivered, dropped });
+        run.records.trace_window = Some(window);
+        run.records.spans = spans;
+        run.records.endpoints = endpoints;
+        run.records.traffic = gauges.is_some().then_some(Traffic { delivered, dropped });
 
         run.trace.replace_records(trace);
-        run.payloads.clear();
-        run.gauges = gauges.unwrap_or_default();
+        run.records.payloads.clear();
+        run.records.gauges = gauges.unwrap_or_default();
         run.note_missing_record(note);
     }
 }
@@ -153,7 +153,7 @@ fn first_violation(run: &Run) -> Option<Time> {
     });
 
     let panic = (run.verdict == Verdict::Refuted(Class::Crash)).then_some(run.simulated);
-    panic.or_else(|| of_checks.chain(run.first_violation).min())
+    panic.or_else(|| of_checks.chain(run.facts.first_violation).min())
 }
 
 fn first_fault(run: &Run) -> Option<Time> {

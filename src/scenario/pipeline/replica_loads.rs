@@ -26,6 +26,10 @@ impl Run {
         let is_saturated = |load: &&ReplicaLoad| {
             load.busy_share() >= Some(SATURATED) && load.own_backlog.0.is_some_and(|(most, _)| most > 1)
         };
-        self.replica_loads.iter().filter(is_saturated).max_by_key(|load| (load.own_backlog.1, Reverse(load.node)))
+        self.facts
+            .replica_loads
+            .iter()
+            .filter(is_saturated)
+            .max_by_key(|load| (load.own_backlog.1, Reverse(load.node)))
     }
 }

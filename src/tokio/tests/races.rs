@@ -268,7 +268,7 @@ fn reordering_does_not_overload_a_busy_machine() {
     file["clients"]["users"]["timeout"] = json!("25ms");
 
     let scenario = racing(Race::Relock, false).scenario(file);
-    let runs = (0..20).map(|seed| scenario.measure(seed).unwrap()).filter(|run| run.only_reorders_tasks);
+    let runs = (0..20).map(|seed| scenario.measure(seed).unwrap()).filter(|run| run.facts.only_reorders_tasks);
     let unanswered: Vec<_> = runs.map(|run| run.metrics.invoked - run.metrics.answered()).collect();
 
     // The first requests wait for the start of the process, which takes processor time too.

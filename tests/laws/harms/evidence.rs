@@ -64,7 +64,7 @@ pub fn elements(value: &Value) -> &[i64] {
 /// The calls to a service, without those of probes and workers.
 pub fn calls_to<'r>(run: &'r Run, service: &'r str) -> impl Iterator<Item = &'r Exchange> + Clone {
     let is_operation = |request: &Request| !request.is_of_worker() && request.key() != Some(Key::PROBE);
-    run.exchanges.iter().filter(move |call| is_of(run, call.callee, service) && is_operation(&call.asked.0))
+    run.records.exchanges.iter().filter(move |call| is_of(run, call.callee, service) && is_operation(&call.asked.0))
 }
 
 pub fn reply(call: &Exchange) -> Option<&Result<Reply, CallError>> {
@@ -78,7 +78,7 @@ pub fn arrival(run: &Run, store: &str, write: &Request) -> Option<Time> {
 }
 
 pub fn trees(run: &Run) -> &SpanTrees {
-    run.spans.as_ref().expect("spans")
+    run.records.spans.as_ref().expect("spans")
 }
 
 /// The spans of clients' operations, without those of probes and other background work.

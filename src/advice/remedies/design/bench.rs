@@ -173,7 +173,7 @@ impl<'a> Bench<'a> {
     /// Makes one run. The pool keeps the message of a panic.
     fn counted(&self, simulate: impl Fn() -> Result<Run, RunError>) -> Option<Run> {
         let run = self.job.pool.try_here(|| simulate().ok())?;
-        self.charge(SearchBudget { runs: 1, events: run.events + run.epilogue_events });
+        self.charge(SearchBudget { runs: 1, events: run.events + run.facts.epilogue_events });
         Some(run)
     }
 

@@ -60,12 +60,12 @@ impl Profile {
         let mut profile = Self { objective: limits.min(), ..Self::default() };
 
         for service in &facts.services {
-            let loads = run.replica_loads.iter().filter(|load| service.nodes.contains(&(load.node.0 as usize)));
+            let loads = run.facts.replica_loads.iter().filter(|load| service.nodes.contains(&(load.node.0 as usize)));
             let busy = loads.filter_map(|load| load.busy_share()).max().unwrap_or(0) as f64 / BILLION as f64;
             profile.services.insert(service.name.clone(), (service.running as u64, busy));
         }
 
-        let Some(trees) = &run.spans else { return profile };
+        let Some(trees) = &run.records.spans else { return profile };
         let name_of =
             |node: NodeId| run.homes[node.0 as usize].service.as_ref().unwrap_or(&run.names[node.0 as usize]);
         let mut groups = BTreeMap::<_, Vec<_>>::new();

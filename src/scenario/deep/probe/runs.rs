@@ -203,7 +203,7 @@ impl Probe<'_> {
         let mut harmless = Vec::new();
         for point in points::all(draft::targets(self.base, self.search).map(|service| service.what.rare_points())) {
             let tried = self.run_with_point(profile, Some(point.name))?;
-            let is_quiet = tried.exposure.leader_changes <= usual.exposure.leader_changes
+            let is_quiet = tried.facts.exposure.leader_changes <= usual.facts.exposure.leader_changes
                 && tried.census.sent * 4 <= usual.census.sent * 5;
             if is_quiet && is_as_healthy(&tried, &usual) {
                 harmless.push(point.name);
