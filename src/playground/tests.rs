@@ -18,7 +18,7 @@ const UNSYNCED: &str = "first/unsynced";
 fn a_run_is_that_of_the_command_line() {
     let (reply, _) = ask(&json!({ "run": { "sides": [{ "name": UNSYNCED }] } }));
     let side = &reply["sides"][0];
-    assert_eq!((&side["verdict"], &side["digest"]), (&json!("refuted"), &json!("e0e45799c40100d7")));
+    assert_eq!((&side["verdict"], &side["digest"]), (&json!("refuted"), &json!("a28ca429c733b1b0")));
     assert_eq!(reply["page"]["runs"][0]["digest"], side["digest"]);
 }
 
@@ -63,7 +63,7 @@ fn a_sweep_tells_each_run_and_stops_at_a_failure_if_asked() {
     let (all, told) = sweep(false);
     assert_eq!((&all["runs"], told.len()), (&json!(3), 3));
     let first = ["seed", "verdict", "digest"].map(|field| &told[0][field]);
-    assert_eq!(first, [&json!("42"), &json!("refuted"), &json!("e0e45799c40100d7")]);
+    assert_eq!(first, [&json!("42"), &json!("refuted"), &json!("a28ca429c733b1b0")]);
     let lost =
         json!({ "name": "lost_writes", "kind": "lost_writes", "phase": "always", "verdict": { "name": "refuted" } });
     assert!(told[0]["checks"].as_array().is_some_and(|checks| checks.contains(&lost)), "{}", told[0]);
