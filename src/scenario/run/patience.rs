@@ -7,7 +7,7 @@
 
 use partita_kernel::{Span, Time};
 
-use crate::run::open_work::OpenWork;
+use crate::run::open_work::{OpenWork, WorkKind};
 
 /// No wait lasts longer.
 pub(crate) const LONGEST_WAIT: Span = Span::from_secs(3_600);
@@ -242,9 +242,11 @@ impl Patience {
         self.last_look - half_of_stall.max(self.timers.upstream).min(self.last_look.since(self.start))
     }
 
-    /// Whether the wait is only for a backlog, because the stores behind it have had their full time.
+    /// Whether the wait is only for a backlog, because the stores have no work of their own, or have had their full time for it.
     pub(super) fn waits_only_for_backlog(&self) -> bool {
-        self.has_backlog() && self.last_look >= self.end_for_stores()
+        let are_stores_at_rest =
+            self.open.iter().all(|work| work.kind.is_backlog() || work.kind == WorkKind::Awaited);
+        self.has_backlog() && (are_stores_at_rest || self.last_look >= self.end_for_stores())
     }
 
     fn has_backlog(&self) -> bool {

@@ -1,6 +1,5 @@
 use super::*;
 use crate::model::indices::ServiceIndex;
-use crate::run::open_work::WorkKind;
 
 const EPILOGUE: Purpose = Purpose::Epilogue { is_frugal: false, precedes_healing: false };
 const FRUGAL: Purpose = Purpose::Epilogue { is_frugal: true, precedes_healing: false };
@@ -176,13 +175,35 @@ fn an_endless_backlog_meets_the_limit_of_events() {
 fn a_stall_that_a_limit_interrupts_is_not_stuck() {
     // Ten timers of seven minutes exceed the hour.
     let timers = Timers { at_stores: Span::from_secs(420), ..Timers::default() };
-    let (end, patience) = System { timers, ..System::with_messages(|_| 1) }.follow(EPILOGUE);
+    let (end, patience) =
+        System { kind: WorkKind::Divergence, timers, ..System::with_messages(|_| 1) }.follow(EPILOGUE);
     assert_eq!((end, patience.waits_only_for_backlog()), (AT_HOUR, false));
 
     // Half of the budget lasts 10 s, and the message is due again after 30 s.
     let hot = System { events_per_milli: 100, ..System::with_poison() };
     hot.assert_ends(BEFORE_HEALING, OUT_OF_EVENTS, 10_000);
     hot.assert_ends(EPILOGUE, WaitEnd::Stuck, 30_000);
+}
+
+#[test]
+fn a_backlog_does_not_hide_a_repair_that_has_not_had_its_time() {
+    let work = |kind| OpenWork { service: ServiceIndex(0), kind, group: None, count: 1 };
+    let timers = Timers { at_stores: Span::from_secs(60), ..Timers::default() };
+
+    for (kind, seconds, expected) in
+        [(WorkKind::Divergence, 599, false), (WorkKind::Divergence, 600, true), (WorkKind::Awaited, 1, true)]
+    {
+        let mut patience = Patience::new(EPILOGUE, START, 0, START);
+        let open = [work(WorkKind::Messages), work(kind)];
+        patience.note(&Look {
+            at: START + Span::from_secs(seconds),
+            events: 0,
+            open: &open,
+            timers,
+            has_advanced: false,
+        });
+        assert_eq!(patience.waits_only_for_backlog(), expected, "{kind:?} after {seconds} s");
+    }
 }
 
 #[test]
