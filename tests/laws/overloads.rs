@@ -126,6 +126,33 @@ fn random_work_is_told_apart_too() {
     }
 }
 
+/// A worker that is not at work is in a poll, which waits for the next message.
+#[test]
+fn a_worker_that_waits_for_even_arrivals_is_not_full() {
+    let worker = json!({ "handler": { "from": { "queue": "api", "at_once": 1 }, "steps": [{ "wait": "50ms" }] } });
+    let system = (json!({ "api": { "queue": {} }, "worker": worker }), json!({}), "append");
+    for rate in [5.0, 10.0, 18.0] {
+        assert_eq!(run(&file(&system, &[(0, rate)], 20, Spelling::Schedule, 1)).verdict, Verdict::Holds, "{rate}");
+    }
+}
+
+/// Of 125 requests a second, 100 are served. They are the newest ones, or else they are later and later.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn an_excess_that_its_callers_abandon_is_a_doubt_only_for_the_backlog() {
+    let verdicts = |order: Json| {
+        let api =
+            extended(json!({ "max_concurrent": 1, "max_waiting": 100_000, "steps": [{ "work": "10ms" }] }), &order);
+        let system = (json!({ "api": { "handler": api } }), json!({ "timeout": "500ms" }), "read");
+        let mut file = file(&system, &[(0, 125.0)], 30, Spelling::RandomSchedule, 1);
+        file["hypothesis"]["always"] =
+            json!([{ "availability": { "at_least": "1%" } }, { "waiting": { "at_most": 5_000 } }]);
+        Vec::from_iter(run(&file).checks.iter().map(|check| check.verdict))
+    };
+    assert_eq!(verdicts(json!({ "order": "adaptive_lifo" })), [Verdict::Holds, Verdict::Inconclusive]);
+    assert_eq!(verdicts(json!({})), [Verdict::Inconclusive; 2]);
+}
+
 /// A third of 150 requests a second is refused.
 #[test]
 fn an_excess_that_is_refused_is_no_doubt() {

@@ -8,7 +8,7 @@ use partita_kernel::Span;
 use crate::model::descriptor::LoadEffect;
 use crate::model::hypothesis::Clause;
 use crate::observe::finished::FinishedRun;
-use crate::observe::overloads::Overload;
+use crate::observe::overloads::{Excess, Overload};
 use crate::run::load_samples::Resource;
 
 /// Returns the doubts about a check of load that holds.
@@ -36,7 +36,15 @@ fn overload_on_path(run: &FinishedRun<'_>, clause: &Clause, finding: &Finding) -
         _ => overload.clients.iter().any(|client| clients.contains(client)),
     };
     let mut overloads = run.overloads_before(run.windows.of(clause.phase).last()?.end).into_iter();
-    overloads.find(|it| is_on_path(it) && (!it.is_shed || depends_on_backlog(clause, finding, it.growth.0)))
+    overloads.find(|it| is_on_path(it) && could_refute(it, clause, finding))
+}
+
+fn could_refute(overload: &Overload, clause: &Clause, finding: &Finding) -> bool {
+    match overload.excess {
+        Excess::Waits => true,
+        Excess::IsAbandoned => clause.what.load_effect == LoadEffect::Extreme,
+        Excess::IsShed => depends_on_backlog(clause, finding, overload.growth.0),
+    }
 }
 
 /// Whether an availability holds only because a bounded backlog has taken up some of the excess, which it cannot do again.

@@ -2,19 +2,25 @@
 
 mod estimate;
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use partita_check::{FigureExtent, FigureSpec, Interval};
 use partita_host::{NodeId, Occupancy, REQUESTS};
 use partita_kernel::Time;
+use partita_load::Operation;
 
 use self::estimate::{Batch, Demand, Utilisation, clear_growth};
-use crate::model::stretches::seconds;
+use crate::model::stretches::{FEWEST_REQUESTS, seconds};
 use crate::observe::finished::{FinishedRun, start_of_recovery};
 use crate::run::load_samples::{Resource, Sample, Series};
 
 /// A system sheds its excess if it refuses or drops at least this share of its requests.
 const LEAST_SHED: f64 = 0.002;
+
+/// A single replica is tested more strictly than its whole service, which has shown no overload in most cases.
+const WEIGHT_OF_REPLICA: usize = 4;
 
 /// The work of a job is cut off by the ends of a window that is shorter than this many jobs.
 const JOBS_PER_WINDOW: f64 = 20.0;
@@ -31,8 +37,18 @@ pub(crate) struct Overload {
     pub(crate) demand: Option<(f64, f64)>,
     /// The requests that the backlog has gained, and the time of that.
     pub(crate) growth: (u64, Interval),
-    /// Whether the backlog has reached a bound, and the excess is refused or dropped.
-    pub(crate) is_shed: bool,
+    pub(crate) excess: Excess,
+}
+
+/// The fate of the requests that exceed a capacity.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Excess {
+    /// All requests wait longer and longer.
+    Waits,
+    /// The backlog grows, but only by requests whose callers give up, as when the newest request goes first.
+    IsAbandoned,
+    /// The backlog has reached a bound, and further requests are refused or dropped.
+    IsShed,
 }
 
 /// The load of the clients that reach a resource, as it is at the end of the run.
@@ -55,7 +71,7 @@ struct Candidate {
 }
 
 impl FinishedRun<'_> {
-    /// Returns the overloads that the last time without a fault before an instant shows. Those with a known capacity come first.
+    /// Returns the overloads that the last time without a fault before an instant shows. The largest one comes first.
     pub(crate) fn overloads_before(&self, end: Time) -> Vec<Overload> {
         let mut all = self.load_samples.latest_first();
         let Some(series) = all.find(|series| series.since < end && self.is_without_faults(series)) else {
@@ -63,13 +79,21 @@ impl FinishedRun<'_> {
         };
 
         let groups = self.groups_of_resources(&series.samples[series.samples.len() - 1]);
-        let of_replicas = groups.iter().filter(|group| group.len() > 1).flatten().map(|&resource| vec![resource]);
-        let mut overloads = self.overloads_among(series, groups.iter().cloned(), 1);
+        let mut overloads =
+            self.overloads_among(series, groups.iter().filter_map(|it| self.candidate(series, it.clone())), 1);
 
         // One replica may be overloaded beside idle ones, such as a primary or a hot shard.
-        let of_replicas = self.overloads_among(series, of_replicas, 4);
-        overloads.extend(of_replicas);
-        overloads.sort_by_key(|it| (it.demand.is_none(), it.services.is_empty()));
+        let replicas = groups.iter().filter(|group| group.len() > 1).flatten();
+        let replicas = replicas.filter_map(|&resource| self.candidate(series, vec![resource]));
+        let arrivals = |it: &Candidate| it.batches.iter().map(|batch| batch.served + batch.growth).sum::<f64>();
+        let replicas = replicas
+            .map(|it| if arrivals(&it) < FEWEST_REQUESTS { Candidate { utilisation: None, ..it } } else { it });
+        overloads.extend(self.overloads_among(series, replicas, WEIGHT_OF_REPLICA));
+
+        // The cores behind a full line are busy too, but only the line shows the whole demand.
+        overloads.sort_by_key(|it| {
+            (Reverse(it.demand.map(|(_, share)| (100.0 * share).round() as u64)), it.services.is_empty())
+        });
         overloads
     }
 
@@ -102,14 +126,14 @@ impl FinishedRun<'_> {
         groups.into_values().collect()
     }
 
-    /// Tests some groups of resources. Each counts as `weight` tests, which makes a chance finding that much rarer.
+    /// Tests some resources. Each counts as `weight` tests, which makes a chance finding that much rarer.
     fn overloads_among(
         &self,
         series: &Series,
-        groups: impl Iterator<Item = Vec<Resource>>,
+        candidates: impl Iterator<Item = Candidate>,
         weight: usize,
     ) -> Vec<Overload> {
-        let candidates: Vec<_> = groups.filter_map(|group| self.candidate(series, group)).collect();
+        let candidates: Vec<_> = candidates.collect();
         let tests = weight * candidates.iter().filter(|it| it.utilisation.is_some_and(|it| it.is_high())).count();
 
         let mut overloads = Vec::new();
@@ -118,7 +142,7 @@ impl FinishedRun<'_> {
             let is_growing = load.is_unchanged && clear_growth(&batches, tests).is_some();
             if full.is_some() || is_growing {
                 overload.demand = full.map(|it| (it.rate, it.share));
-                overload.is_shed = !is_growing && self.sheds(series, &overload.clients);
+                overload.excess = self.excess(series, &overload.clients, is_growing.then_some(overload.growth.0));
                 overloads.push(overload);
             }
         }
@@ -161,7 +185,7 @@ impl FinishedRun<'_> {
 
         let gained = (readings[readings.len() - 1].backlog - readings[0].backlog).max(0).cast_unsigned();
         let overload =
-            Overload { resources, services, clients, demand: None, growth: (gained, window), is_shed: false };
+            Overload { resources, services, clients, demand: None, growth: (gained, window), excess: Excess::Waits };
         Some(Candidate { overload, load, utilisation: Utilisation::of(&batches, demand), batches, demand })
     }
 
@@ -223,7 +247,9 @@ impl FinishedRun<'_> {
         let Resource::Consumers(first) = resource else { return false };
         let members = self.scenario.consumers_with(first.0).into_iter().flat_map(|consumers| consumers.members);
         let mut nodes = members.flat_map(|member| self.simulation.replicas(&self.scenario.services[member].name));
-        nodes.any(|node| self.simulation.calls_received(node, &[Time::ZERO..Time::MAX]).calls > 0)
+        nodes.any(|node| {
+            self.simulation.calls_received(node, &[Range { start: Time::ZERO, end: Time::MAX }]).calls > 0
+        })
     }
 
     /// Returns the mean seconds of the jobs of some workers, if the jobs are so long that only the epilogue shows it, and otherwise zero.
@@ -244,33 +270,51 @@ impl FinishedRun<'_> {
         if JOBS_PER_WINDOW * each > seconds(window.length()) { each } else { 0.0 }
     }
 
-    /// Whether requests of some clients are refused or dropped by the end of a series. An answer that is only late has cost its work.
-    fn sheds(&self, series: &Series, clients: &[usize]) -> bool {
-        let Self { scenario, recording, .. } = self;
+    /// Returns the fate of the excess of some clients. `growth` is the gain of a backlog that still grows.
+    fn excess(&self, series: &Series, clients: &[usize], growth: Option<u64>) -> Excess {
+        let [first, middle, last] =
+            [0, series.samples.len() / 2, series.samples.len() - 1].map(|it| &series.samples[it]);
+        let is_unserved = |it: &&Operation| !it.outcome.is_answered() || it.is_degraded();
+        let operations =
+            clients.iter().flat_map(|&client| self.recording.operations_of(client as u32)).map(|(_, it)| it);
+        let due =
+            operations.filter(is_unserved).map(|it| it.intended).filter(|due| (first.at..last.at).contains(due));
+        let unserved = due.clone().count() as f64;
+        let recent = due.filter(|&due| due >= middle.at).count() as f64;
+
+        // Under first come, first served, no request fails at first, and all fail in the end.
+        if let Some(growth) = growth {
+            let is_steady = (0.35..0.65).contains(&(recent / unserved));
+            let is_abandoned = is_steady && (0.8..1.25).contains(&(unserved / growth as f64));
+            return if is_abandoned { Excess::IsAbandoned } else { Excess::Waits };
+        }
+
+        let (failed_after_work, dropped) = self.failures_behind(clients, series.since);
+        let refused = if recent > 0.0 { unserved - failed_after_work as f64 } else { 0.0 };
+        let requests: u64 = clients.iter().map(|&client| last.arrivals[client] - first.arrivals[client]).sum();
+        if refused.max(dropped as f64) > LEAST_SHED * requests as f64 { Excess::IsShed } else { Excess::Waits }
+    }
+
+    /// Counts two kinds of failures at the services behind some clients: the requests that have failed although their work was done,
+    /// and the work that was dropped although no client noticed.
+    fn failures_behind(&self, clients: &[usize], since: Time) -> (u64, u64) {
+        let scenario = self.scenario;
         let simulation = self.worked_simulation();
-        let [first, last] = [0, series.samples.len() - 1].map(|place| &series.samples[place]);
-        let since = [series.since..Time::MAX];
-
-        let is_unserved = |it: &&partita_load::Operation| !it.outcome.is_answered() || it.is_degraded();
-        let operations = clients.iter().flat_map(|&client| recording.operations_of(client as u32)).map(|(_, it)| it);
-        let unserved = operations.filter(is_unserved).filter(|it| it.intended >= first.at);
-        let is_recent = unserved.clone().any(|it| it.intended >= series.samples[series.samples.len() / 2].at);
-        let mut shed = if is_recent { unserved.count() as f64 } else { 0.0 };
-
-        let mut dropped = 0.0;
+        let window = [Range { start: since, end: Time::MAX }];
         let services = scenario.routes.reached_from(clients.iter().map(|&client| scenario.clients[client].service));
+
+        let mut failed_after_work = 0;
+        let mut dropped = 0;
         for node in services.into_iter().flat_map(|service| simulation.replicas(&scenario.services[service].name)) {
-            shed -= simulation.calls_received(node, &since).too_late as f64;
-            for (name, count) in simulation.counts_in(node, &since) {
+            failed_after_work += simulation.calls_received(node, &window).too_late;
+            for (name, count) in simulation.counts_in(node, &window) {
                 if name == "failed_by_step" {
-                    shed -= count as f64;
+                    failed_after_work += count;
                 } else if name == "optional_calls_failed" || FigureSpec::extent_of(name) == FigureExtent::GivenUp {
-                    dropped += count as f64;
+                    dropped += count;
                 }
             }
         }
-
-        let requests: u64 = clients.iter().map(|&client| last.arrivals[client] - first.arrivals[client]).sum();
-        shed.max(dropped) > LEAST_SHED * requests as f64
+        (failed_after_work, dropped)
     }
 }

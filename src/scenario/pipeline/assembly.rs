@@ -14,6 +14,7 @@ use crate::observe::coverage::Covered;
 use crate::observe::exposure::Exposure;
 use crate::observe::finished::FinishedRun;
 use crate::observe::gauges::gauges;
+use crate::observe::overloads::Excess;
 use crate::observe::resolve::resolved;
 use crate::observe::rollouts::unfinished_rollouts;
 use crate::observe::sites::ReachedSites;
@@ -198,7 +199,7 @@ fn backlogs(run: &FinishedRun<'_>) -> BTreeMap<String, u64> {
 }
 
 fn overloaded_services(run: &FinishedRun<'_>) -> BTreeSet<String> {
-    let lasting = run.overloads_before(Time::MAX).into_iter().filter(|overload| !overload.is_shed);
+    let lasting = run.overloads_before(Time::MAX).into_iter().filter(|overload| overload.excess != Excess::IsShed);
     lasting.flat_map(|overload| overload.services).map(|service| run.scenario.services[service].name.clone()).gather()
 }
 

@@ -19,6 +19,16 @@ pub(super) struct Worker {
     pub(super) receipt: u64,
 }
 
+/// A message on its way to a worker.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Delivery {
+    queue: NodeId,
+    worker: NodeId,
+    receipt: u64,
+    /// When the queue stored the message, unless it has been delivered before.
+    stored: Option<Time>,
+}
+
 /// The last delivery that a queue has tracked. The reply that carries the message follows at the same instant.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LastDelivery {
@@ -37,8 +47,9 @@ impl Core {
         message.worker =
             Some(Worker { node, incarnation: self.parts[node.0 as usize].incarnation, poll: poll.call, receipt });
         if self.calls.is_open(poll.call) {
+            let stored = (message.deliveries == 1).then_some(message.since);
             messages.abandoned.remove(&receipt);
-            self.measures.deliveries.insert(poll.call, (queue, receipt));
+            self.measures.deliveries.insert(poll.call, Delivery { queue, worker: node, receipt, stored });
         } else {
             messages.abandoned.insert(receipt);
             if self.has_returns && !self.state(node).is_silent {
@@ -62,8 +73,11 @@ impl Core {
     /// Takes the result of a call. If a poll fails after the queue has answered it, the message has reached nobody.
     #[inline]
     pub(super) fn end_delivery(&mut self, call: CallId, result: &Result<Reply, CallError>) {
-        if let Some((queue, receipt)) = self.measures.deliveries.remove(call).filter(|_| result.is_err()) {
+        let Some(Delivery { queue, worker, receipt, stored }) = self.measures.deliveries.remove(call) else { return };
+        if result.is_err() {
             self.abandon_message(queue, receipt);
+        } else {
+            self.measures.node_mut(worker).0.jobs.last_stored = stored;
         }
     }
 

@@ -31,6 +31,7 @@ pub use self::waits::MessageEvent;
 use self::abandoned::AbandonedWork;
 use self::cache_reads::CacheReads;
 use self::calls::CallMeasures;
+use self::deliveries::Delivery;
 use self::gauges::NodeGauge;
 use self::level::TimeWeighted;
 use self::occupancy::Jobs;
@@ -54,8 +55,8 @@ pub(crate) struct Accumulators {
     nodes: Vec<Option<Box<NodeAccumulators>>>,
     /// By the index of a service that tracks its messages.
     messages: BTreeMap<u32, TrackedMessages>,
-    /// The polls whose answer is on its way with a message, each with the replica of the queue and the receipt.
-    deliveries: Table<CallId, (NodeId, u64)>,
+    /// The polls whose answer is on its way with a message, and that message.
+    deliveries: Table<CallId, Delivery>,
     calls: Option<CallMeasures>,
     cache_reads: CacheReads,
     abandoned: AbandonedWork,

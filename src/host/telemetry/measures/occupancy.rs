@@ -2,7 +2,7 @@
 
 use std::ops::Add;
 
-use partita_kernel::Span;
+use partita_kernel::{Span, Time};
 
 use super::WHOLE_RUN;
 use crate::internals::Internals;
@@ -37,10 +37,12 @@ impl Add for Occupancy {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Jobs {
     begun: i64,
-    /// The time in which the worker fetched them, in nanoseconds. A poll that waits for a message is idle time, so each counts as long
-    /// as the shortest one.
+    /// The time in which the worker fetched them, in nanoseconds.
     fetching: u128,
-    shortest_poll: Option<Span>,
+    /// The shortest poll that found its message waiting.
+    shortest_fetch: Option<Span>,
+    /// When the message that has just arrived was stored, if this is its first delivery.
+    pub(super) last_stored: Option<Time>,
     /// The messages that the member of a group has processed and not committed. It is negative if the member commits first.
     uncommitted: i64,
 }
@@ -48,10 +50,18 @@ pub(super) struct Jobs {
 impl Internals<'_> {
     /// Counts a message that this worker begins, after a poll that took this long.
     pub fn count_job(&mut self, poll: Span) {
+        let now = self.core.now();
         let jobs = &mut self.core.measures.node_mut(self.me).0.jobs;
-        let shortest = *jobs.shortest_poll.insert(jobs.shortest_poll.map_or(poll, |known| known.min(poll)));
         jobs.begun += 1;
-        jobs.fetching += u128::from(shortest.as_nanos());
+
+        // A poll that waits for a message is mostly idle time. So is one that waits for an earlier message of the same key.
+        let fetch = if jobs.last_stored.take().is_some_and(|stored| now.since(stored) >= poll) {
+            let shortest = *jobs.shortest_fetch.insert(jobs.shortest_fetch.map_or(poll, |known| known.min(poll)));
+            poll.min(shortest.times(2))
+        } else {
+            poll.min(jobs.shortest_fetch.unwrap_or_default())
+        };
+        jobs.fetching += u128::from(fetch.as_nanos());
     }
 
     /// Says how many messages this member of a group has processed and not committed. They are part of the lag, but no backlog.

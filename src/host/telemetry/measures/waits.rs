@@ -39,8 +39,8 @@ pub(super) struct TrackedMessages {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TrackedMessage {
-    since: Time,
-    deliveries: u32,
+    pub(super) since: Time,
+    pub(super) deliveries: u32,
     pub(super) is_away: bool,
     is_durable: bool,
     /// The worker to which the message is away, if that is known.

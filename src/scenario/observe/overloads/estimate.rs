@@ -16,6 +16,12 @@ const MARGIN_OF_OVERLOAD: f64 = 3.5;
 /// A normal variable exceeds this in one of 250 cases.
 const RARE: f64 = 2.65;
 
+/// The further standard errors by which a part of the batches has to differ, to overrule all of them.
+const MARGIN_OF_PART: f64 = 1.5;
+
+/// Fewer batches may understate the scatter of a backlog by chance.
+const FEW_BATCHES: usize = 12;
+
 /// A backlog that has gained fewer requests does not count as growing.
 const LEAST_GROWTH: f64 = 10.0;
 
@@ -111,10 +117,15 @@ impl Utilisation {
         let critical = critical_value(tests, batches.len());
         for parts in [8, 4, 2] {
             let last = &batches[batches.len() - batches.len() / parts..];
-            let Some(latest) = Self::of(last, demand).filter(|_| last.len() >= 2) else { continue };
+            if last.len() < 2 {
+                continue;
+            }
+            let Some(latest) = Self::of(last, demand) else { continue };
 
-            let margin =
-                (critical + 0.5) * self.error * self.share * (batches.len() as f64 / last.len() as f64).sqrt();
+            let margin = (critical + MARGIN_OF_PART)
+                * self.error
+                * self.share
+                * (batches.len() as f64 / last.len() as f64).sqrt();
             if latest.share + margin < FULL_LOAD - 0.005 {
                 return None;
             }
@@ -139,8 +150,13 @@ pub(super) fn clear_growth(batches: &[Batch], tests: usize) -> Option<f64> {
 
     let count = batches.len() as f64;
     let squares: f64 = batches.iter().map(|it| (it.growth - growth / count) * (it.growth - growth / count)).sum();
-    let error = (squares * count / (count - 1.0)).sqrt();
-    (growth > (critical_value(tests, batches.len()) + 0.5) * error).then_some(growth)
+    let mut variance = squares * count / (count - 1.0);
+
+    // Random arrivals alone give a backlog a variance of one for each request.
+    if batches.len() < FEW_BATCHES && variance > count {
+        variance = variance.max(sum(batches, |it| it.served) + growth);
+    }
+    (growth > (critical_value(tests, batches.len()) + 0.5) * variance.sqrt()).then_some(growth)
 }
 
 #[cfg(test)]
