@@ -182,6 +182,7 @@ fn a_short_hunt_orders_the_remedies_for_written_faults() {
     // Three stand-ins can acknowledge a write that no reader asks.
     let rows = found["remedies"].as_array().expect("rows");
     let larger = rows.iter().find(|row| spelled(&row["edits"]).ends_with("/w=3")).expect("the row stays");
+    assert!(larger["harms"].as_array().expect("harms").contains(&"fails_other_faults".into()));
     let hunt = folder.document(&arguments(&larger["hunt"]["command"]), 1);
     assert_eq!(hunt["failure"]["seed"], larger["hunt"]["failure"]["seed"]);
 

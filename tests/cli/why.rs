@@ -163,11 +163,12 @@ fn generated_faults_are_met_by_a_remedy_too() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_change_that_fresh_seeds_refute_is_a_trade_off() {
-    // A fifth of the calls are refused. Each further attempt leaves a fifth of the failures, but no number of them leaves none.
+    // A tenth of the calls are refused, and the client leaves no time for many retries. So some seed has a request that fails.
     let mut file = outage(json!([{ "availability": { "at_least": "100%" } }]));
-    file["clients"]["users"]["timeout"] = json!("5s");
+    file["duration"] = json!("1s");
+    file["clients"]["users"]["timeout"] = json!("60ms");
     let links = json!([{ "from": ["shop-0"], "to": ["advice-0"] }]);
-    file["faults"] = json!([{ "connections": { "links": links, "how": "refuse", "share": 0.2, "at": "0s" } }]);
+    file["faults"] = json!([{ "connections": { "links": links, "how": "refuse", "share": 0.1, "at": "0s" } }]);
 
     let found = search("fresh", file, "");
     let is_refuted = |row: &&Json| row["fresh_seeds"]["failing"] != json!([]);

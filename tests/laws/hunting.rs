@@ -5,9 +5,10 @@ use partita::scenario::Registry;
 use partita_scenario::Needs;
 use serde_json::{Value as Json, json};
 
+use super::cases::for_a_sample;
 use super::fates::sound_system;
 use super::lost_disks::has_volatile_disks;
-use super::{each_with, for_all, for_all_from, healthy, remove};
+use super::{each_with, for_all, for_all_from, generator, healthy, remove};
 use crate::support::{self, by_tier};
 
 fn seeds(file: &Json, count: u64) -> std::ops::Range<u64> {
@@ -98,7 +99,8 @@ fn generated_systems_keep_their_promises_and_their_resolved_scenarios_repeat() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hunt_never_passes_a_design_that_a_run_without_faults_refutes() {
-    for_all(|file| {
+    // Each case takes up to eight runs.
+    for_a_sample(4, generator::scenario, |file| {
         let mut calm = healthy(file);
         remove(&mut calm, &["nemesis", "maybe"]);
         let operations = support::run_file(&calm, 1).load_operations().to_vec();

@@ -321,6 +321,10 @@ fn refuted_check(review: &Review, finding: &Finding, purpose: Purpose, when: &st
     let printer = Printer::short(finding);
     let name = |service: usize| &review.facts.services[service].name;
     match purpose {
+        // A check that waits for stuck calls has counted those, and no messages.
+        Purpose::Backlog(service) if finding.measured.is_none() => {
+            format!("the backlog of \"{}\" remains{when}: {}.", name(service), printer.observed())
+        }
         Purpose::Backlog(service) => {
             format!("\"{}\" has a backlog of {} messages{when}.", name(service), printer.measured())
         }
