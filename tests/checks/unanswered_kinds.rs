@@ -138,8 +138,8 @@ fn a_no_is_an_answer_unless_the_operation_had_to_succeed() {
     let mut outdated = file(
         "linearizable",
         json!({ "script": [
-        { "at": "10ms", "write": { "key": 0, "value": 1 } },
-        { "at": "20ms", "compare_and_set": { "key": 0, "expected": 5, "new": 6 } }
+        { "number": 0, "at": "10ms", "write": { "key": 0, "value": 1 } },
+        { "number": 1, "at": "20ms", "compare_and_set": { "key": 0, "expected": 5, "new": 6 } }
     ] }),
     );
     outdated["clients"]["app"].as_object_mut().unwrap().remove("arrivals");
@@ -156,7 +156,7 @@ fn partitioned(check: &Json) -> Json {
             "near": client(json!({ "read": 1, "write": 1 })),
             "far": client(json!({ "compare_and_set": 1 }))
         },
-        "faults": [{ "partition": { "groups": [["far"], "rest"], "at": "0s", "for": "5s" } }],
+        "faults": [{ "partition": { "groups": [["far"], ["db-0", "db-1", "db-2"]], "at": "0s", "for": "5s" } }],
         "hypothesis": { "always": [check] }
     })
 }

@@ -55,8 +55,14 @@ impl Guide<'_, '_> {
     pub(super) fn is_busy(&self, caller: usize) -> bool {
         let caller = &self.callers[caller];
         let (false, Some(processes)) = (caller.commands.is_empty(), &self.run.processes) else { return false };
-        if caller.has_only_singletons() && caller.sent > 0 {
-            return true;
+
+        // The request for a singleton may meet a fault, so it is sent again until some driver has started.
+        if caller.has_only_singletons() {
+            let ended = processes.ended_commands().into_iter().map(|command| command.name);
+            let mut started = processes.running_commands().into_iter().map(|(name, _)| name).chain(ended);
+            if started.any(|name| CommandKind::of(&name).is_driver()) {
+                return true;
+            }
         }
 
         // A command runs only once its request has arrived, and goes on after the timeout of its operation.

@@ -3,7 +3,7 @@
 use partita_check::finding::text;
 use partita_store::commands::shortened;
 
-use super::{Coverage, Declared};
+use super::declared::{Coverage, Declared};
 use crate::observe::finished::FinishedRun;
 
 /// Returns the fate of each `always` that a process has declared, except for those with a message in `may_miss`.

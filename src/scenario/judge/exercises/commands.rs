@@ -3,7 +3,7 @@
 use partita_check::finding::{Text, text};
 use partita_store::commands::CommandKind;
 
-use super::{Coverage, Declared};
+use super::declared::{Coverage, Declared};
 use crate::judge::test_commands;
 use crate::observe::finished::FinishedRun;
 

@@ -3,7 +3,7 @@
 use partita_check::finding::text;
 use partita_store::commands::Contact;
 
-use super::{Coverage, Declared};
+use super::declared::{Coverage, Declared};
 use crate::model::hypothesis::Clause;
 use crate::observe::finished::FinishedRun;
 

@@ -9,7 +9,7 @@ use partita_host::Request;
 use partita_load::{Operation, Outcome};
 use partita_store::{CallSelection, RoutedRequest};
 
-use super::{Coverage, Declared};
+use super::declared::{Coverage, Declared};
 use crate::model::hypothesis::Clause;
 use crate::model::paths::FollowedSettings;
 use crate::model::scenario::{ClientSpec, Scenario};
