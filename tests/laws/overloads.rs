@@ -109,6 +109,25 @@ fn a_load_within_a_capacity_holds_under_all_but_one_seed_in_a_hundred() {
     assert!(surprises.len() <= cases / 100, "{}", surprises.join("\n"));
 }
 
+/// Returns six bursts of five seconds. Each is followed by a silence as long.
+fn bursts(rate: f64) -> Vec<Step> {
+    (0..6).flat_map(|number| [(10 * number, rate), (10 * number + 5, 0.0)]).collect()
+}
+
+/// Bursts of 220 requests a second average 110% of the capacity, and bursts of 170 average 85%.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn bursts_that_recur_are_judged_by_their_mean() {
+    let (overloads, _) = surprises(|_| (bursts(220.0), 60), Verdict::Inconclusive);
+    assert!(overloads.is_empty(), "{}", overloads.join("\n"));
+
+    // A long silence ends the heavier bursts.
+    let sound_load =
+        |draws: &mut SplitMix64| if draws.below(2) == 0 { (bursts(170.0), 60) } else { (bursts(220.0), 80) };
+    let (surprises, cases) = surprises(sound_load, Verdict::Holds);
+    assert!(surprises.len() <= cases / 100, "{}", surprises.join("\n"));
+}
+
 /// With exponential work, the measured work of 3,000 requests has a standard error of 1.8%.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]

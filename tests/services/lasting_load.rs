@@ -115,6 +115,43 @@ fn a_growing_backlog_is_a_doubt() {
     assert_eq!(run(services(1_000, "1m"), "20s").verdict, Verdict::Holds);
 }
 
+/// Two of three replicas serve 200 requests a second, and all three serve 300.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_fault_without_an_end_hides_no_overload() {
+    let run = |rate, fault: Json| {
+        let client = extended(constant(rate), &json!({ "timeout": "30s" }));
+        let mut file = file(&working("10ms", 3), &client, "30s", &json!({ "latency": { "at_most": "10s" } }));
+        file["faults"] = json!([fault]);
+        run_file(&file, 1)
+    };
+    let crash = |more| json!({ "crash": extended(json!({ "where": ["api-0"], "at": "5s" }), &more) });
+    let surge = |more| json!({ "surge": extended(json!({ "where": ["app"], "factor": 1.5, "at": "5s" }), &more) });
+
+    for fault in [crash, surge] {
+        assert_doubt(&run("215/s", fault(json!({}))), "overload", &["the cores of \"api\""]);
+        assert_eq!(run("215/s", fault(json!({ "for": "20s" }))).verdict, Verdict::Holds);
+        assert_eq!(run("170/s", fault(json!({}))).verdict, Verdict::Holds);
+    }
+}
+
+/// A standby applies 200 writes a second, so at 204 it falls behind by 20 ms in each second.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_standby_that_falls_behind_is_a_doubt_for_its_lag() {
+    let services = json!({ "api": { "primary_replica": { "apply": "5ms" } } });
+    let run = |rate, duration, expectation: &Json| {
+        let client = json!({ "arrivals": { "constant": rate }, "operations": { "write": 1 } });
+        judged(&services, &client, duration, expectation)
+    };
+
+    let lag = json!({ "of": "api", "figure": { "name": "replication_lag", "at_most": "1s" } });
+    assert_doubt(&run("204/s", "15s", &lag), "overload", &["need 102%", "`apply`"]);
+    assert_refuted(&run("204/s", "80s", &lag), "1");
+    assert_eq!(run("190/s", "15s", &lag).verdict, Verdict::Holds);
+    assert_eq!(run("204/s", "15s", &json!({ "availability": { "at_least": "99%" } })).verdict, Verdict::Holds);
+}
+
 /// The line takes up 50 of the 60 requests that are too many in 30 s. In the long run, 100 of 102 are answered.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]

@@ -67,8 +67,11 @@ static ROWS: &[FigureSpec] = &[
         .adding_up()
         .costing(Concern::Data)
         .showing(Symptom::StaleReads),
-    row("stale_by_at_most", Time, Service, Load, Middle).costing(Concern::Clients).showing(Symptom::StaleReads),
-    row("versions_behind_at_most", Count, Service, Load, Middle).showing(Symptom::StaleReads),
+    row("stale_by_at_most", Time, Service, Load, Middle)
+        .showing_replica_lag()
+        .costing(Concern::Clients)
+        .showing(Symptom::StaleReads),
+    row("versions_behind_at_most", Count, Service, Load, Middle).showing_replica_lag().showing(Symptom::StaleReads),
     row("lost_writes", Count, Service, Work, Middle)
         .main()
         .adding_up()
@@ -112,7 +115,7 @@ static ROWS: &[FigureSpec] = &[
     // Stores.
     row("time_to_new_leader", Time, Service, Work, End).showing(Symptom::Elections),
     row("leader_changes", Count, Service, Work, End).showing(Symptom::Elections),
-    row("replication_lag", Time, Service, Work, Middle),
+    row("replication_lag", Time, Service, Work, Middle).showing_replica_lag(),
     row("failovers", Count, Service, Work, Middle)
         .by(Declaration)
         .costing(Concern::Resources)

@@ -20,6 +20,8 @@ pub struct FigureSpec {
     pub counted_by: Option<CountedBy>,
     /// Whether the host has its value, so that it takes no pass over the histories of the services.
     pub is_kept_by_host: bool,
+    /// Whether it grows when a replica cannot keep up with the writes.
+    pub shows_replica_lag: bool,
     /// The part of a run that it covers.
     pub extent: FigureExtent,
     /// Whether the value of a service with several groups of stores is the sum over the groups, and not their maximum.
@@ -177,6 +179,7 @@ pub(super) const fn row(
         is_main: false,
         counted_by: None,
         is_kept_by_host: false,
+        shows_replica_lag: false,
         extent,
         adds_up: false,
         share_of: None,
@@ -216,6 +219,10 @@ impl FigureSpec {
         Self { counted_by: Some(counted_by), ..self.kept_by_host() }
     }
 
+    pub(super) const fn showing_replica_lag(self) -> Self {
+        Self { shows_replica_lag: true, ..self }
+    }
+
     pub(super) const fn kept_by_host(self) -> Self {
         Self { is_kept_by_host: true, ..self }
     }
@@ -251,7 +258,7 @@ impl FigureSpec {
             Some(FailedCalls | FailedWork | SkippedWork | AbandonedWork) => true,
             // These figures describe a job, a fault or data.
             Some(Batch | Outage | WriteOutage | Recovery | Elections | Kills | Unready | LostWrites | StaleReads)
-            | None => false,
+            | None => self.shows_replica_lag,
         }
     }
 

@@ -40,6 +40,11 @@ fn overload_on_path(run: &FinishedRun<'_>, clause: &Clause, finding: &Finding) -
 }
 
 fn could_refute(overload: &Overload, clause: &Clause, finding: &Finding) -> bool {
+    // No caller waits for a replay, unless its own requests pile up too.
+    if matches!(overload.resources[0], Resource::Replay(_)) {
+        return clause.what.load_effect == LoadEffect::ReplicaLag;
+    }
+
     match overload.excess {
         Excess::Waits => true,
         Excess::IsAbandoned => clause.what.load_effect == LoadEffect::Extreme,
@@ -96,8 +101,11 @@ fn resource_in_words(run: &FinishedRun<'_>, overload: &Overload) -> Text {
         Resource::Cores(node) => text!("the cores of {}", owner(node)),
         Resource::Guard { node, to, name, .. } => {
             let callee = to.and_then(service_of).map(|callee| text!(" for {}", Text::service(callee)));
-            text!("the {} of {}{}", name.replace('_', " "), owner(node), callee)
+            // A handler's `max_concurrent` and a `pool` are bulkheads too.
+            let limit = if name == "bulkhead" { "concurrency limit".to_owned() } else { name.replace('_', " ") };
+            text!("the {} of {}{}", limit, owner(node), callee)
         }
+        Resource::Replay(node) => text!("the time in which {} can `apply` its log", owner(node)),
         Resource::Consumers(first) => {
             let source = &scenario.services[overload.services[overload.services.len() - 1]].name;
             text!(

@@ -115,6 +115,8 @@ pub(crate) enum LoadEffect {
     None,
     /// It is a maximum or a count, which a heavier load makes worse.
     Extreme,
+    /// It is a maximum that also grows when a replica cannot keep up with the writes.
+    ReplicaLag,
     /// It is a share, a mean or a quantile. A heavier load makes it worse, and a time with little load dilutes it.
     Average,
 }
@@ -132,6 +134,7 @@ impl LoadEffect {
     pub(crate) fn on_figure(name: &str, has_lower_bound: bool, has_upper_bound: bool) -> Self {
         let is_guarded = |row: &FigureSpec| if row.is_worse_if_lower { has_lower_bound } else { has_upper_bound };
         match FigureSpec::named(name) {
+            Some(row) if is_guarded(row) && row.shows_replica_lag => Self::ReplicaLag,
             Some(row) if is_guarded(row) && row.is_average() => Self::Average,
             Some(row) if is_guarded(row) && row.depends_on_load() => Self::Extreme,
             _ => Self::None,

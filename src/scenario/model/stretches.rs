@@ -173,6 +173,22 @@ impl PlannedLoad {
         }
         changes
     }
+
+    /// Returns the measured instants at which the rate of a client begins to rise, at first or after it has fallen.
+    pub(crate) fn starts_of_bursts(&self, scenario: &Scenario, client: usize) -> Vec<Time> {
+        let mut starts = Vec::new();
+        let mut earlier_rate = 0.0;
+        let mut is_rising = false;
+        for at in self.changes(scenario, client) {
+            let rate = self.at(client, at).map_or(0.0, |it| it.rate);
+            if rate > earlier_rate && !is_rising && scenario.measured_time().contains(at) {
+                starts.push(at);
+            }
+            is_rising = rate > earlier_rate;
+            earlier_rate = rate;
+        }
+        starts
+    }
 }
 
 impl ClientSpec {

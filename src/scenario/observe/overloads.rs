@@ -1,5 +1,6 @@
 //! The resources that cannot keep up with the last rate of the load, whether or not any request has suffered yet.
 
+mod bursts;
 mod estimate;
 
 use std::cmp::Reverse;
@@ -7,6 +8,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use partita_check::{FigureExtent, FigureSpec, Interval};
+use partita_fault::FaultReport;
 use partita_host::{NodeId, Occupancy, REQUESTS};
 use partita_kernel::Time;
 use partita_load::Operation;
@@ -71,13 +73,41 @@ struct Candidate {
 }
 
 impl FinishedRun<'_> {
-    /// Returns the overloads that the last time without a fault before an instant shows. The largest one comes first.
+    /// Returns the overloads that the last time without a passing fault before an instant shows. The largest one comes first.
     pub(crate) fn overloads_before(&self, end: Time) -> Vec<Overload> {
-        let mut all = self.load_samples.latest_first();
-        let Some(series) = all.find(|series| series.since < end && self.is_without_faults(series)) else {
-            return Vec::new();
-        };
+        let started = || self.load_samples.latest_first().filter(|series| series.since < end);
+        let window =
+            |series: &Series| Interval { start: series.since, end: series.samples[series.samples.len() - 1].at };
+        let healthy = started().find(|it| self.faults_in(window(it)).next().is_none());
 
+        // A fault without an end lasts as long as the load, so the system has to carry the load in spite of it.
+        let impaired = started().find(|it| self.faults_in(window(it)).all(|fault| self.is_endless(fault)));
+        let impaired = impaired.filter(|it| healthy.is_none_or(|healthy| healthy.since != it.since));
+
+        let mut overloads: Vec<_> =
+            impaired.into_iter().chain(healthy).flat_map(|it| self.overloads_in(it)).collect();
+        overloads.extend(self.overloads_of_bursts(end));
+
+        // The cores behind a full line are busy too, but only the line shows the whole demand.
+        overloads.sort_by_key(|it| {
+            (Reverse(it.demand.map(|(_, share)| (100.0 * share).round() as u64)), it.services.is_empty())
+        });
+        overloads
+    }
+
+    /// Returns the faults that are active within a time. The system has to do without a machine that it has lost before.
+    fn faults_in(&self, window: Interval) -> impl Iterator<Item = &FaultReport> {
+        self.unmuted_faults().filter(move |fault| {
+            fault.start.is_some_and(|start| start < window.end && start_of_recovery(fault) > window.start.max(start))
+        })
+    }
+
+    fn is_endless(&self, fault: &FaultReport) -> bool {
+        let mut planned = self.scenario.unmuted_faults().filter(|it| it.id == fault.id);
+        planned.any(|it| it.lasts.is_none() && !it.what.ends_by_itself())
+    }
+
+    fn overloads_in(&self, series: &Series) -> Vec<Overload> {
         let groups = self.groups_of_resources(&series.samples[series.samples.len() - 1]);
         let mut overloads =
             self.overloads_among(series, groups.iter().filter_map(|it| self.candidate(series, it.clone())), 1);
@@ -89,20 +119,7 @@ impl FinishedRun<'_> {
         let replicas = replicas
             .map(|it| if arrivals(&it) < FEWEST_REQUESTS { Candidate { utilisation: None, ..it } } else { it });
         overloads.extend(self.overloads_among(series, replicas, WEIGHT_OF_REPLICA));
-
-        // The cores behind a full line are busy too, but only the line shows the whole demand.
-        overloads.sort_by_key(|it| {
-            (Reverse(it.demand.map(|(_, share)| (100.0 * share).round() as u64)), it.services.is_empty())
-        });
         overloads
-    }
-
-    fn is_without_faults(&self, series: &Series) -> bool {
-        let end = series.samples[series.samples.len() - 1].at;
-        self.unmuted_faults().all(|fault| {
-            let recovery = start_of_recovery(fault);
-            fault.start.is_none_or(|start| start >= end || recovery <= series.since.max(start))
-        })
     }
 
     /// Groups the resources that are the same at the replicas of one service.
@@ -116,6 +133,7 @@ impl FinishedRun<'_> {
         for &resource in sample.readings.keys() {
             let group = match resource {
                 Resource::Cores(node) => Resource::Cores(first_replica(node)),
+                Resource::Replay(node) => Resource::Replay(first_replica(node)),
                 Resource::Guard { node, to, call, place, name } => {
                     Resource::Guard { node: first_replica(node), to: to.map(first_replica), call, place, name }
                 }
@@ -150,10 +168,7 @@ impl FinishedRun<'_> {
     }
 
     fn candidate(&self, series: &Series, resources: Vec<Resource>) -> Option<Candidate> {
-        let reading = |sample: &Sample| {
-            resources.iter().filter_map(|it| sample.readings.get(it)).fold(Occupancy::default(), |sum, &it| sum + it)
-        };
-        let readings: Vec<_> = series.samples.iter().map(reading).collect();
+        let readings: Vec<_> = series.samples.iter().map(|sample| sample.total(&resources)).collect();
         let (first, last) = (&series.samples[0], &series.samples[readings.len() - 1]);
         let places = readings[readings.len() - 1].places;
 
@@ -194,7 +209,10 @@ impl FinishedRun<'_> {
         let scenario = self.scenario;
         let services = match resource {
             Resource::Sessions(client) => return (Vec::new(), vec![client]),
-            Resource::Cores(node) | Resource::Guard { node, .. } => match &self.homes[node.0 as usize].service {
+            Resource::Cores(node) | Resource::Replay(node) | Resource::Guard { node, .. } => match &self.homes
+                [node.0 as usize]
+                .service
+            {
                 Some(name) => Vec::from_iter(scenario.routes.place(name)),
                 None => return (Vec::new(), Vec::from_iter(scenario.clients.iter().position(|it| it.node == node))),
             },
@@ -220,6 +238,7 @@ impl FinishedRun<'_> {
             let has_changed =
                 self.rate_changes[client].iter().any(|&at| series.samples[0].at < at && at <= last_instant);
             load.is_unchanged &= !has_changed;
+            let surge = later_half[0].surges[client];
 
             if spec.written.batch.is_some() {
                 // A job is finite, however large a backlog it leaves.
@@ -229,11 +248,11 @@ impl FinishedRun<'_> {
             } else if spec.is_closed_loop() {
                 load.has_closed_loop = true;
             } else if let Some(log) = spec.written.log().filter(|log| log.repeats) {
-                load.planned_rate += log.mean_rate();
+                load.planned_rate += surge * log.mean_rate();
             } else if spec.lists_its_requests() && !has_changed {
                 load.listed.push(client);
             } else {
-                load.planned_rate += self.planned_load.at(client, last_instant).map_or(0.0, |it| it.rate);
+                load.planned_rate += surge * self.planned_load.at(client, last_instant).map_or(0.0, |it| it.rate);
             }
         }
 

@@ -23,6 +23,9 @@ const LATEST_SERIES: usize = 7;
 /// The first samples of a series are half a second of load apart, and at most this many arrivals.
 const LONGEST_FIRST_STRIDE: f64 = 128.0;
 
+/// This many of the last bursts of each client get a sample at their start.
+const LAST_BURSTS: usize = 9;
+
 /// Something with a limited capacity.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Resource {
@@ -35,6 +38,8 @@ pub(crate) enum Resource {
         place: u32,
         name: &'static str,
     },
+    /// The thread in which a standby applies the log of its primary.
+    Replay(NodeId),
     /// The workers of a queue or the members of a group, by the first of their services.
     Consumers(ServiceIndex),
     /// The sessions of the client with this index. All its open operations count as their backlog.
@@ -46,6 +51,8 @@ pub(crate) struct Sample {
     pub(crate) at: Time,
     /// The operations that have arrived at each client.
     pub(crate) arrivals: Vec<u64>,
+    /// The factor by which surges multiply the load of each client.
+    pub(crate) surges: Vec<f64>,
     /// A resource that has not been used has no reading.
     pub(crate) readings: BTreeMap<Resource, Occupancy>,
 }
@@ -63,6 +70,9 @@ pub(crate) struct LoadSamples {
     current: Series,
     /// The instants at which further series begin, the latest first.
     restarts: Vec<Time>,
+    /// The starts of the bursts that have no sample yet, each with its client, the latest first.
+    coming_bursts: Vec<(Time, usize)>,
+    bursts: Vec<(usize, Sample)>,
     stride: u64,
     /// The arrivals until the next sample.
     countdown: u64,
@@ -74,14 +84,35 @@ impl LoadSamples {
         restarts.arrange();
         restarts.reverse();
 
+        let mut coming_bursts = Vec::new();
+        for client in 0..scenario.clients.len() {
+            let starts = planned.starts_of_bursts(scenario, client);
+            coming_bursts.extend(starts.into_iter().rev().take(LAST_BURSTS).map(|at| (at, client)));
+        }
+        coming_bursts.arrange();
+        coming_bursts.reverse();
+
         let countdown = if planned.is_empty() { u64::MAX } else { 1 };
-        Self { earlier: Vec::new(), current: Series::default(), restarts, stride: 0, countdown }
+        Self {
+            earlier: Vec::new(),
+            current: Series::default(),
+            restarts,
+            coming_bursts,
+            bursts: Vec::new(),
+            stride: 0,
+            countdown,
+        }
     }
 
     /// Returns the series that have enough samples, the latest first.
     pub(crate) fn latest_first(&self) -> impl Iterator<Item = &Series> {
         let all = std::iter::once(&self.current).chain(self.earlier.iter().rev());
         all.filter(|series| series.samples.len() >= FEWEST_SAMPLES)
+    }
+
+    /// Returns the samples at the starts of a client's last bursts, in order.
+    pub(crate) fn before_bursts(&self, client: usize) -> impl Iterator<Item = &Sample> {
+        self.bursts.iter().filter(move |(own, _)| *own == client).map(|(_, sample)| sample)
     }
 
     /// Begins a new series. A period of the host's measures has to start at `since`.
@@ -118,6 +149,10 @@ impl LoadSamples {
             self.restarts.truncate(self.restarts.partition_point(|&at| at > now));
             simulation.start_period();
             self.restart(now);
+
+            while let Some((_, client)) = self.coming_bursts.pop_if(|(at, _)| *at <= now) {
+                self.bursts.push((client, Sample::of(scenario, load, simulation)));
+            }
         }
 
         self.countdown -= 1;
@@ -145,14 +180,20 @@ impl LoadSamples {
 }
 
 impl Sample {
+    pub(crate) fn total(&self, resources: &[Resource]) -> Occupancy {
+        resources.iter().filter_map(|it| self.readings.get(it)).fold(Occupancy::default(), |sum, &it| sum + it)
+    }
+
     fn of(scenario: &Scenario, load: &Load, simulation: &Simulation) -> Self {
         let at = simulation.now();
         let mut readings = BTreeMap::new();
 
         for service in scenario.service_indices() {
             let replicas = simulation.replicas(&scenario.service(service).name);
-            let working = replicas.filter(|&node| simulation.busy_time(node) > 0);
-            readings.extend(working.map(|node| (Resource::Cores(node), simulation.occupancy_of_cores(node))));
+            for node in replicas.filter(|&node| simulation.busy_time(node) > 0) {
+                readings.insert(Resource::Cores(node), simulation.occupancy_of_cores(node));
+                readings.extend(simulation.occupancy_of_replay(node).map(|it| (Resource::Replay(node), it)));
+            }
             readings.extend(of_consumers(scenario, simulation, service).map(|it| (Resource::Consumers(service), it)));
         }
 
@@ -170,7 +211,8 @@ impl Sample {
         readings
             .extend(load.occupancies(simulation).enumerate().map(|(client, it)| (Resource::Sessions(client), it)));
         let arrivals = scenario.clients.iter().map(|client| simulation.operations_of(client.node)).collect();
-        Self { at, arrivals, readings }
+        let surges = scenario.clients.iter().map(|client| simulation.load_ppb(client.node) as f64 / 1e9).collect();
+        Self { at, arrivals, surges, readings }
     }
 }
 

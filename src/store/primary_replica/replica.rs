@@ -219,6 +219,10 @@ impl PrimaryReplicaNode {
                 None => self.apply_next(),
             }
         }
+
+        if self.settings.apply.is_some() {
+            cx.internals().show_unapplied(self.applicable().saturating_sub(self.tables.applied));
+        }
     }
 
     /// Applies the next entry when its computation has ended.

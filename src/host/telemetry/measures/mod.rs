@@ -34,7 +34,7 @@ use self::calls::CallMeasures;
 use self::deliveries::Delivery;
 use self::gauges::NodeGauge;
 use self::level::TimeWeighted;
-use self::occupancy::Jobs;
+use self::occupancy::{Jobs, Replay};
 use self::periods::{ByPeriod, Periods};
 use self::waits::TrackedMessages;
 use crate::core::Core;
@@ -92,6 +92,7 @@ struct NodeAccumulators {
     /// When the cache first stored an object.
     first_fill: Option<Time>,
     jobs: Jobs,
+    replay: Replay,
 }
 
 /// The place of a name among the few accumulators of a node. A name nearly always has the same address, which is quicker to compare.

@@ -1,4 +1,4 @@
-//! The totals from which the utilisation of a resource follows: of cores, of the places of a guard, or of workers.
+//! The totals from which the utilisation of a resource follows: of cores, of the places of a guard, of workers, or of a replay.
 
 use std::ops::Add;
 
@@ -47,7 +47,33 @@ pub(super) struct Jobs {
     uncommitted: i64,
 }
 
+/// The entries of a log that a replica applies, one at a time.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Replay {
+    occupancy: Occupancy,
+    /// When the backlog was last shown.
+    since: Time,
+}
+
+impl Replay {
+    fn at(&self, now: Time) -> Occupancy {
+        let working = if self.occupancy.backlog > 0 { now.since(self.since).as_nanos() } else { 0 };
+        Occupancy { places: 1, work: self.occupancy.work + u128::from(working), ..self.occupancy }
+    }
+}
+
 impl Internals<'_> {
+    /// Says how many entries this replica has yet to apply, including the one that it works on.
+    pub fn show_unapplied(&mut self, count: u64) {
+        let now = self.core.now();
+        let replay = &mut self.core.measures.node_mut(self.me).0.replay;
+        let earlier = replay.at(now);
+
+        let backlog = count.cast_signed();
+        let served = earlier.served + (earlier.backlog - backlog).max(0);
+        *replay = Replay { occupancy: Occupancy { served, backlog, ..earlier }, since: now };
+    }
+
     /// Counts a message that this worker begins, after a poll that took this long.
     pub fn count_job(&mut self, poll: Span) {
         let now = self.core.now();
@@ -92,6 +118,12 @@ impl Simulation {
             served: jobs.begun,
             backlog: if is_up { -self.level(node, REQUESTS) - jobs.uncommitted } else { 0 },
         }
+    }
+
+    /// Returns `None` for a node that is down, or has spent no time on a replay.
+    pub fn occupancy_of_replay(&self, node: NodeId) -> Option<Occupancy> {
+        let occupancy = self.core.measures.node(node)?.replay.at(self.now());
+        (occupancy.work > 0 && self.is_up(node)).then_some(occupancy)
     }
 
     fn level(&self, node: NodeId, gauge: &str) -> i64 {

@@ -140,6 +140,13 @@ impl Utilisation {
     }
 }
 
+/// Estimates the variance of the total growth of a backlog from the scatter of its batches.
+fn variance_of_growth(batches: &[Batch]) -> f64 {
+    let count = batches.len() as f64;
+    let mean = sum(batches, |it| it.growth) / count;
+    batches.iter().map(|it| (it.growth - mean) * (it.growth - mean)).sum::<f64>() * count / (count - 1.0)
+}
+
 /// Returns the requests that a backlog has gained, if that is clearly more than a random walk gains, and it has not stopped growing.
 pub(super) fn clear_growth(batches: &[Batch], tests: usize) -> Option<f64> {
     let growth = sum(batches, |it| it.growth);
@@ -148,15 +155,27 @@ pub(super) fn clear_growth(batches: &[Batch], tests: usize) -> Option<f64> {
         return None;
     }
 
-    let count = batches.len() as f64;
-    let squares: f64 = batches.iter().map(|it| (it.growth - growth / count) * (it.growth - growth / count)).sum();
-    let mut variance = squares * count / (count - 1.0);
+    let mut variance = variance_of_growth(batches);
 
     // Random arrivals alone give a backlog a variance of one for each request.
-    if batches.len() < FEW_BATCHES && variance > count {
+    if batches.len() < FEW_BATCHES && variance > batches.len() as f64 {
         variance = variance.max(sum(batches, |it| it.served) + growth);
     }
     (growth > (critical_value(tests, batches.len()) + 0.5) * variance.sqrt()).then_some(growth)
+}
+
+/// Returns the clear growth of a backlog in the periods between bursts. They may be too few to show their own scatter, but that is
+/// rarely more than random arrivals and exponential work give together: a variance of two for each request.
+pub(super) fn grows_from_burst_to_burst(periods: &[Batch]) -> Option<f64> {
+    let growth = sum(periods, |it| it.growth);
+    let rises = periods.iter().filter(|it| it.growth > 0.0).count();
+    if growth < LEAST_GROWTH || 3 * rises <= 2 * periods.len() {
+        return None;
+    }
+
+    let by_scatter = critical_value(1, periods.len()) * variance_of_growth(periods).sqrt();
+    let by_chance = RARE * (2.0 * (sum(periods, |it| it.served) + growth)).sqrt();
+    (growth > by_scatter.min(by_chance)).then_some(growth)
 }
 
 #[cfg(test)]
