@@ -35,7 +35,9 @@ pub(super) fn choose_drivers(base: &Scenario, seed: u64, clients: &mut Value) {
         return;
     }
 
-    for client in if seed % SINGLETON_ONE_IN == 1 { others } else { singletons } {
+    // The seed of the file, usually 1, may make the file's own run instead of a tour.
+    let runs_singleton = seed % SINGLETON_ONE_IN == 2;
+    for client in if runs_singleton { others } else { singletons } {
         let written = &mut clients[&client.name];
         *written = json!({ "calls": written["calls"], "operations": { "script": [] } });
         if base.zones.len() > 1 {

@@ -67,7 +67,6 @@ impl Dependence {
             | Expectation::Waiting { .. }
             | Expectation::Waited { .. }
             | Expectation::Notified { .. } => return None,
-            #[cfg(not(clippy))]
             _ => return None,
         })
     }
