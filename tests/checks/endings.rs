@@ -111,7 +111,11 @@ fn replicas_that_still_catch_up_are_late_and_the_named_settle_suffices() {
     let explanation = &check(&late, "convergence").explanation;
     let (_, advice) = explanation.split_once("a `settle` of ").expect(explanation);
     file["settle"] = json!(advice.split(' ').next());
-    assert_eq!(check(&run(&file), "convergence").verdict, Verdict::Holds);
+
+    // The replicas agree then, but each write of this file is applied only after its client has given up.
+    let settled = run(&file);
+    assert_eq!(settled.verdict, Verdict::Inconclusive);
+    assert!(doubts(&settled).iter().all(|&(reason, _)| reason == "unanswered_kind"), "{:?}", doubts(&settled));
 }
 
 #[test]

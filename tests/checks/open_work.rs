@@ -324,7 +324,13 @@ fn a_hunt_does_not_start_a_deadline_while_a_backlog_shrinks() {
         "hypothesis": { "always": ["lost_writes"] },
     });
     let folder = Folder::new("endless-grace").with("design.json", file.to_string());
-    assert_eq!(folder.document("hunt design.json --seeds 0..1", 3)["verdict"], "inconclusive");
+
+    // The file's own load is late for its `settle` even without a fault, but the seed of the hunt is not refuted.
+    let hunt = folder.document("hunt design.json --seeds 0..1", 1);
+    assert_eq!(
+        json!([hunt["inconclusive"], hunt["failure"], hunt["without_faults"]["class"]]),
+        json!([1, null, "liveness"])
+    );
 }
 
 #[test]

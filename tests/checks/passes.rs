@@ -53,7 +53,7 @@ fn a_deadline_is_judged_when_it_passes() {
 
     // The breaker opens soon after 10s and stays open for 11s, so it fails the 100 requests from 14s to 19s.
     let mut diluted = file("diluted-after");
-    assert_eq!(run(&diluted).checks[0].observed, "0% (0 of the first 100 after the deadline)");
+    assert_eq!(run(&diluted).checks[0].observed, "0% (0 of 100) after the deadline");
     diluted["hypothesis"]["after"]["hold"] = json!([{ "latency": { "quantile": 0.9, "at_most": "1s" } }]);
     assert_eq!(doubts(&run(&diluted)), ["late_at_deadline"]);
     diluted["hypothesis"]["after"]["within"] = json!("10s");

@@ -414,7 +414,8 @@ fn a_backlog_does_not_hide_jobs_that_never_finish() {
         .with("a.json", design(json!([{ "call": "db" }])))
         .with("b.json", design(json!(["fail", { "call": "db" }])));
 
-    let price = |files: &str| on_one_line(&folder.run(&format!("compare {files} --price --seeds 0..6"), 0).stdout);
+    // The growing backlog makes both inconclusive.
+    let price = |files: &str| on_one_line(&folder.run(&format!("compare {files} --price --seeds 0..6"), 3).stdout);
     assert_says(&price("a.json b.json"), &["late writes of jobs 0 ->"]);
     assert!(!price("b.json a.json").contains("late writes"));
 }

@@ -141,12 +141,12 @@ fn a_failure_is_the_same_whatever_shows_it() {
     assert!(kinds.len() > 1, "only {kinds:?}");
 }
 
-/// What fails by chance alone, one run in eight, needs neither a fault nor more than one operation: other seeds show it.
+/// What fails by chance alone, one run in three, needs neither a fault nor more than one operation: other seeds show it.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn other_seeds_are_tried_for_a_smaller_scenario() {
     let mut original = scenario(7, 500, 3, 2);
-    let fails = |run: &Run| run.digest().value().is_multiple_of(8) && !run.history().operations.is_empty();
+    let fails = |run: &Run| run.digest().value().is_multiple_of(3) && !run.history().operations.is_empty();
     let judge = |run: &Run| fails(run).then(|| Failure::of_safety("chance"));
     original.seed = (0..100).find(|&seed| fails(&run(&original, seed))).expect("some seed fails");
     let registry = Registry::standard();

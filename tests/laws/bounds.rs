@@ -5,6 +5,8 @@ use serde_json::{Value as Json, json};
 
 use super::{expecting, for_all, run, waits_for_stuck_call};
 
+const DOUBTS_OF_LOAD: [&str; 4] = ["overload", "unsent_load", "idle_end", "cold_cache"];
+
 /// An expectation that the figure is at least its own value plus `excess` smallest units, and without an excess no more than that.
 fn bound(figure: &Figure, excess: u64) -> Option<Json> {
     let value = match figure.quantity {
@@ -51,7 +53,13 @@ fn every_figure_can_be_bounded_exactly() {
             let is_of_service =
                 file["services"].get(exact[place % exact.len()]["of"].as_str().unwrap_or_default()).is_some();
             let is_waiting = check.verdict.name() == "inconclusive" || waits_for_stuck_call(check);
-            if !is_waiting || !may_have_open_work || !is_of_service {
+
+            // A value that meets its bound may still depend on the length of the run.
+            let mut doubts =
+                check.finding.not_judged.iter().filter(|it| it.is_doubt()).map(|it| it.reason.name()).peekable();
+            if doubts.peek().is_some() && doubts.all(|reason| DOUBTS_OF_LOAD.contains(&reason)) {
+                assert!(place < exact.len() || check.observed.starts_with("hit"), "{check:#?}");
+            } else if !is_waiting || !may_have_open_work || !is_of_service {
                 assert_eq!(check.verdict.name(), if place < exact.len() { "holds" } else { "refuted" }, "{check:#?}");
             }
         }

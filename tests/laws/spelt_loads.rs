@@ -44,7 +44,7 @@ pub fn spell(client: &mut Json, operation: &str, steps: &[Step], duration: u64, 
                 if operation == "append" {
                     request["element"] = json!(number);
                 }
-                json!({ "at": format!("{at}us"), operation: request })
+                json!({ "number": number, "at": format!("{at}us"), operation: request })
             };
             client["operations"] = json!({ "script": Vec::from_iter((0..).zip(times(steps, duration)).map(entry)) });
             return;

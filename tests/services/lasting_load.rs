@@ -135,6 +135,18 @@ fn a_fault_without_an_end_hides_no_overload() {
     }
 }
 
+/// The calls pile up at a service that does no work, but no caller waits for them.
+#[test]
+fn an_optional_service_that_is_out_for_good_is_no_overload() {
+    let step = json!({ "call": "extra", "optional": true, "guards": [{ "timeout": "100ms" }] });
+    let services = json!({ "api": { "handler": { "steps": [step] } }, "extra": working("2ms", 1)["api"] });
+    for kind in ["pause", "crash"] {
+        let mut file = file(&services, &constant("50/s"), "10s", &json!({ "availability": { "at_least": "99%" } }));
+        file["faults"] = json!([{ kind: { "where": ["extra-0"], "at": "2s" } }]);
+        assert_eq!(run_file(&file, 1).verdict, Verdict::Holds, "{kind}");
+    }
+}
+
 /// A standby applies 200 writes a second, so at 204 it falls behind by 20 ms in each second.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
@@ -150,6 +162,14 @@ fn a_standby_that_falls_behind_is_a_doubt_for_its_lag() {
     assert_refuted(&run("204/s", "80s", &lag), "1");
     assert_eq!(run("190/s", "15s", &lag).verdict, Verdict::Holds);
     assert_eq!(run("204/s", "15s", &json!({ "availability": { "at_least": "99%" } })).verdict, Verdict::Holds);
+
+    let mixed =
+        json!({ "arrivals": { "constant": "264/s" }, "operations": { "write": 5, "read": 1 }, "reads": "replicas" });
+    assert_doubt(
+        &judged(&services, &mixed, "15s", &json!({ "age": { "at_most": "10s" } })),
+        "overload",
+        &["`apply`"],
+    );
 }
 
 /// The line takes up 50 of the 60 requests that are too many in 30 s. In the long run, 100 of 102 are answered.
@@ -180,6 +200,11 @@ fn a_heavier_load_after_the_duration_is_a_doubt() {
 
     assert_doubt(&run(&schedule(&[("0s", "1/s"), ("25s", "20/s")]), "20s"), "unsent_load", &["from 25s on"]);
     assert_eq!(run(&schedule(&[("0s", "1/s"), ("25s", "0.5/s")]), "20s").verdict, Verdict::Holds);
+
+    let mut ramp = schedule(&[("0s", "0.5/s"), ("400s", "1.5/s")]);
+    ramp["arrivals"]["schedule"]["between"] = json!("linear");
+    assert_doubt(&run(&ramp, "200s"), "unsent_load", &["from 200s on"]);
+    assert_eq!(run(&ramp, "400s").verdict, Verdict::Holds);
 }
 
 /// A key is read 18 times in its `ttl` after the read that fetched it, so 18 of 19 reads hit once the cache is warm.

@@ -230,8 +230,8 @@ impl Reason {
                 "To judge that time alone, set `warm_up` and `duration` to it, or let its load last for the whole run."
             }
             Self::Overload => {
-                "Add capacity, or lengthen `duration` to see the harm. If the load is meant to end, let a `schedule` or the log end \
-                 before `duration` does."
+                "Add capacity, or lengthen `duration` and the load to see the harm. If the load is meant to end, let a `schedule` or the \
+                 log end before `duration` does."
             }
             Self::UnsentLoad => {
                 "Lengthen `duration` to include it. To leave it out on purpose, give a log a `for`, or remove those rates of a schedule."

@@ -47,7 +47,7 @@ fn could_refute(overload: &Overload, clause: &Clause, finding: &Finding) -> bool
 
     match overload.excess {
         Excess::Waits => true,
-        Excess::IsAbandoned => clause.what.load_effect == LoadEffect::Extreme,
+        Excess::IsAbandoned => clause.what.load_effect != LoadEffect::Average,
         Excess::IsShed => depends_on_backlog(clause, finding, overload.growth.0),
     }
 }

@@ -124,7 +124,8 @@ pub(crate) enum LoadEffect {
 impl LoadEffect {
     const fn of(expectation: &Expectation) -> Self {
         match expectation {
-            Expectation::Waiting { .. } | Expectation::Waited { .. } | Expectation::Age { .. } => Self::Extreme,
+            Expectation::Waiting { .. } | Expectation::Waited { .. } => Self::Extreme,
+            Expectation::Age { .. } => Self::ReplicaLag,
             _ if expectation.is_of_load() => Self::Average,
             _ => Self::None,
         }

@@ -41,8 +41,10 @@ impl Scenario {
 }
 
 fn of_schedule(schedule: &RateSchedule, measured: Interval) -> Option<Time> {
-    // A rate that only goes on is the subject of the test for an overload.
-    schedule.segments().find(|&(start, rate, _)| start >= measured.end && rate > 0.0)?;
+    // A rate that only goes on is the subject of the test for an overload. So is the top of a ramp that ends with the run.
+    let is_ramp = schedule.segments().any(|(.., slope)| slope != 0.0);
+    let is_later = |start| start > measured.end || start == measured.end && !is_ramp;
+    schedule.segments().find(|&(start, rate, _)| is_later(start) && rate > 0.0)?;
 
     let edges: Vec<_> = schedule.segments().map(|(start, ..)| start).collect();
     Demand { before: &|at| schedule.expected_by(at), edges: &edges, dispersion: 0.0 }.heavier_from(measured)

@@ -80,12 +80,13 @@ impl FinishedRun<'_> {
             |series: &Series| Interval { start: series.since, end: series.samples[series.samples.len() - 1].at };
         let healthy = started().find(|it| self.faults_in(window(it)).next().is_none());
 
-        // A fault without an end lasts as long as the load, so the system has to carry the load in spite of it.
-        let impaired = started().find(|it| self.faults_in(window(it)).all(|fault| self.is_endless(fault)));
+        // A service that is down altogether has a backlog but no utilisation, and its callers show whether that matters.
+        let impaired = started().find(|it| self.faults_in(window(it)).all(|fault| self.sets_capacity_or_load(fault)));
         let impaired = impaired.filter(|it| healthy.is_none_or(|healthy| healthy.since != it.since));
+        let mut overloads = impaired.map_or_else(Vec::new, |it| self.overloads_in(it));
+        overloads.retain(|it| it.demand.is_some());
 
-        let mut overloads: Vec<_> =
-            impaired.into_iter().chain(healthy).flat_map(|it| self.overloads_in(it)).collect();
+        overloads.extend(healthy.into_iter().flat_map(|it| self.overloads_in(it)));
         overloads.extend(self.overloads_of_bursts(end));
 
         // The cores behind a full line are busy too, but only the line shows the whole demand.
@@ -102,9 +103,10 @@ impl FinishedRun<'_> {
         })
     }
 
-    fn is_endless(&self, fault: &FaultReport) -> bool {
+    /// Whether a fault is a crash or a surge without an end, which leaves a working system with other replicas or another load.
+    fn sets_capacity_or_load(&self, fault: &FaultReport) -> bool {
         let mut planned = self.scenario.unmuted_faults().filter(|it| it.id == fault.id);
-        planned.any(|it| it.lasts.is_none() && !it.what.ends_by_itself())
+        matches!(fault.kind, "crash" | "surge") && planned.any(|it| it.lasts.is_none())
     }
 
     fn overloads_in(&self, series: &Series) -> Vec<Overload> {
@@ -154,17 +156,25 @@ impl FinishedRun<'_> {
         let candidates: Vec<_> = candidates.collect();
         let tests = weight * candidates.iter().filter(|it| it.utilisation.is_some_and(|it| it.is_high())).count();
 
-        let mut overloads = Vec::new();
+        let mut growing = Vec::new();
+        let mut steady = Vec::new();
         for Candidate { mut overload, load, batches, demand, utilisation } in candidates {
             let full = utilisation.and_then(|it| it.overload(&batches, demand, tests));
             let is_growing = load.is_unchanged && clear_growth(&batches, tests).is_some();
             if full.is_some() || is_growing {
                 overload.demand = full.map(|it| (it.rate, it.share));
                 overload.excess = self.excess(series, &overload.clients, is_growing.then_some(overload.growth.0));
-                overloads.push(overload);
+                if is_growing { growing.push(overload) } else { steady.push(overload) }
             }
         }
-        overloads
+
+        // A resource behind a line is full without a backlog of its own. Its excess is that of the line.
+        for overload in steady.iter_mut().filter(|it| it.excess == Excess::Waits) {
+            if growing.iter().any(|line| line.clients == overload.clients && line.excess == Excess::IsAbandoned) {
+                overload.excess = Excess::IsAbandoned;
+            }
+        }
+        [growing, steady].concat()
     }
 
     fn candidate(&self, series: &Series, resources: Vec<Resource>) -> Option<Candidate> {

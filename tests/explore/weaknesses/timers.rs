@@ -99,8 +99,10 @@ fn a_hang_leaves_half_a_write_only_if_the_call_has_a_timeout() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_cut_of_calls_retransmits() {
-    // The real shop has recovered 3s after such a cut.
-    let review = review(&kept_design("cut-cache"));
+    // The real shop has recovered 3s after such a cut. The call gets a timeout, since a dead connection would hold it for good.
+    let mut design = kept_design("cut-cache");
+    design["services"]["app"]["handler"]["steps"][1]["guards"] = json!([{ "timeout": "60s" }]);
+    let review = review(&design);
     assert_eq!(review.answer(Question::Recovery), Answer::Yes, "{:?}", ids(&review, Level::Weakness));
 }
 

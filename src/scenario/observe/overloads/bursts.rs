@@ -34,7 +34,9 @@ impl FinishedRun<'_> {
         let end = end.min(self.scenario.measured_time().end);
         let mut samples: Vec<_> = self.load_samples.before_bursts(client).filter(|it| it.at < end).collect();
         let Some(last) = samples.last().map(|it| it.at) else { return Vec::new() };
-        samples.retain(|it| self.faults_in(Interval { start: it.at, end: last }).all(|fault| self.is_endless(fault)));
+        samples.retain(|it| {
+            self.faults_in(Interval { start: it.at, end: last }).all(|fault| self.sets_capacity_or_load(fault))
+        });
 
         let period = samples.array_windows().map(|[one, next]| next.at.since(one.at).as_nanos()).max().unwrap_or(0);
         let has_ended = end.since(last).as_nanos() > period + period / 100 * OVERDUE_PERCENT;
