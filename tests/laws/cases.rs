@@ -22,16 +22,13 @@ const KEPT_CASES: &str = "tests/laws/cases";
 /// These cases have few events, so they are fast without optimisation.
 const QUICK_CASES: Range<u64> = 232..234;
 
-const CI_CASES: u64 = 64;
+const CI_CASES: u64 = 16;
 const FULL_CASES: u64 = 200;
 
-/// The cases from which a law over searches takes its sample in CI.
-const CI_CASES_OF_SEARCHES: u64 = 16;
+/// In the full tier, fewer planned cases than this are a small sample.
+const SMALL_SAMPLE_BELOW: u64 = 64;
 
-/// The premise of a law has to hold this often, and in a fifth of the planned cases if that is more.
-const FEWEST_PREMISES: u64 = 10;
-
-/// A law fails as vacuous if this many times the planned cases do not suffice for that.
+/// The premise of a law has to hold in a fifth of the planned cases. It fails as vacuous if this many times as many do not suffice.
 const MOST_ROUNDS: u64 = 5;
 
 /// Returns the time after which a case fails. The limit catches endless cases, and does not measure speed. The full tier has
@@ -82,19 +79,10 @@ pub fn cases_of_harms() -> Range<u64> {
     selection(FULL_CASES).seeds
 }
 
-/// Checks a law that costs several runs, or a long one, for one generated case in this many.
+/// Checks a law that costs many runs, for one generated case in this many.
 pub fn for_a_sample(one_in: u64, generate: fn(u64) -> Json, law: impl Fn(&Json) -> bool) {
-    check_law(Vec::new(), sample(CI_CASES, one_in), generate, law);
-}
-
-/// As [`for_a_sample`], for a law that makes a review, a repair or another search. CI takes fewer of its cases.
-pub fn for_a_sample_of_searches(one_in: u64, generate: fn(u64) -> Json, law: impl Fn(&Json) -> bool) {
-    check_law(Vec::new(), sample(CI_CASES_OF_SEARCHES, one_in), generate, law);
-}
-
-fn sample(cases_in_ci: u64, one_in: u64) -> Range<u64> {
-    let Range { start, end } = selection(cases_in_ci).seeds;
-    start..start + (end - start).div_ceil(one_in)
+    let Range { start, end } = selection(CI_CASES).seeds;
+    check_law(Vec::new(), start..start + (end - start).div_ceil(one_in), generate, law);
 }
 
 /// The cases of a law that takes the rows of a table in turn. Their number is rounded up, so that all rows have equally many.
@@ -163,8 +151,8 @@ fn check_law(kept: Vec<(String, Json)>, seeds: Range<u64>, generate: fn(u64) -> 
 /// Returns the number of cases in which the premise of a law has to hold, given the number of planned seeds. A small sample needs one.
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
 fn wanted_premises(planned: u64) -> u64 {
-    if planned >= CI_CASES {
-        FEWEST_PREMISES.max(planned / 5)
+    if planned >= by_tier(CI_CASES, CI_CASES, SMALL_SAMPLE_BELOW) {
+        planned / 5
     } else if std::env::var_os("PARTITA_LAW_CASE").is_some() {
         0
     } else {

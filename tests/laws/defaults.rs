@@ -6,7 +6,7 @@ use partita_advice::weaknesses::Level;
 use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
-use super::cases::{for_a_sample, for_a_sample_of_searches};
+use super::cases::for_a_sample;
 use super::fates::sound_system;
 use super::{each_with, expecting, for_all, generator, members, remove, run, shared, weaknesses};
 use crate::support::reviews::{ids, review};
@@ -159,7 +159,7 @@ fn an_empty_list_of_guards_changes_no_scenario_of_a_hunt() {
 #[test]
 #[ignore = "long searches: use .ci/run full"]
 fn an_empty_list_of_guards_changes_no_review() {
-    for_a_sample_of_searches(64, weaknesses::design, |file| {
+    for_a_sample(64, weaknesses::design, |file| {
         let Some(files) = both_spellings(file) else { return false };
 
         let [omitted, written] = files.each_ref().map(review);

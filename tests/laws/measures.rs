@@ -1,5 +1,6 @@
 //! Figures, expectations and charts read the same measures, and these agree with what happened.
 
+use partita::check::Check;
 use partita::kernel::{Span, Time};
 use partita::scenario::Run;
 use partita_check::{FigureSpec, FigureUnit, Phase, Quantity, Subject};
@@ -31,12 +32,17 @@ fn without_own_requests(file: &Json) -> Json {
     file
 }
 
+/// Whether `busy` has observed a part of the run, which is then busier than the whole.
+fn is_of_stretch(check: &Check) -> bool {
+    check.explanation.contains("busiest stretch")
+}
+
 #[test]
 fn a_figure_equals_what_the_expectation_of_its_name_observes() {
     for_all(|file| {
         let (mut file, mut expectations, mut figures) = (file.clone(), Vec::new(), Vec::new());
         let of_services = [
-            ("busy", "busy", json!({ "at_most": 1 })),
+            ("busy", "busy", json!({ "at_most": 1, "each": false })),
             ("waiting", "most_waiting", json!({ "at_most": 0 })),
             ("waited", "waited", json!({ "at_most": "1h" })),
             ("wasted", "wasted", json!({ "at_most": 1 })),
@@ -70,6 +76,7 @@ fn a_figure_equals_what_the_expectation_of_its_name_observes() {
             let is_equal = match figure(&run, name, &subject) {
                 Quantity::Count(count) => observed == count.to_string(),
                 Quantity::Time(span) => observed == span.to_string(),
+                Quantity::Share(parts) if is_of_stretch(check) => number() + 0.01 >= parts as f64 / 1e7,
                 Quantity::Share(parts) if observed.ends_with('%') => {
                     parts <= 1_000_000_000 && (number() - parts as f64 / 1e7).abs() <= 0.01
                 }
@@ -98,7 +105,8 @@ fn hits_equal_the_figures_and_each_judges_the_busiest_replica() {
         assert_eq!(run.checks[0].finding.judged, Some(reads));
         assert!((percent(0) - hits as f64 * 100.0 / reads.max(1) as f64).abs() <= 0.01, "{hits} of {reads}");
         let busiest = run.facts.replica_loads.iter().filter_map(|load| load.busy_share()).max().unwrap_or(0);
-        assert!((percent(1) - busiest as f64 / 1e7).abs() <= 0.01, "{busiest}");
+        let excess = percent(1) - busiest as f64 / 1e7;
+        assert!(excess >= -0.01 && (excess <= 0.01 || is_of_stretch(&run.checks[1])), "{busiest}");
         reads > 0 || busiest > 0
     });
 }

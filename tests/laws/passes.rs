@@ -6,7 +6,7 @@ use partita::load::Outcome;
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
-use super::cases::{for_a_sample_of_searches, for_bundled};
+use super::cases::{for_a_sample, for_bundled};
 use super::generator::{STORES, objectives};
 use super::{for_all_from, members, remove};
 use crate::support::{self, reviews};
@@ -195,7 +195,7 @@ fn no_check_of_requests_holds_if_the_load_ends_before_the_first_fault() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_expectation_about_one_service_removes_no_finding_about_another() {
-    for_a_sample_of_searches(16, objectives::scenario, |file| {
+    for_a_sample(16, objectives::scenario, |file| {
         let mut file = without_faults(file);
         file["services"]["audit"] = json!({ "single": {} });
         file["clients"]["clerk"] =

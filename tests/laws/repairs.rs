@@ -11,7 +11,7 @@ use partita_kernel::{Draw, SplitMix64};
 use partita_scenario::{Registry, WholeFailure};
 use serde_json::{Value as Json, json};
 
-use super::cases::{for_a_sample_of_searches, for_pairs};
+use super::cases::{for_a_sample, for_pairs};
 use super::cases_of_harms;
 use super::remedies::{edited, output_of, world};
 use crate::support::{self, by_tier, scratch};
@@ -183,7 +183,7 @@ fn check_whole_repair(test: &str, file: &Json) -> bool {
 #[test]
 #[ignore = "long searches: use .ci/run full"]
 fn the_repair_of_a_generated_design_keeps_its_world_and_is_final() {
-    for_a_sample_of_searches(64, super::weaknesses::design, |file| check_whole_repair("generated", file));
+    for_a_sample(64, super::weaknesses::design, |file| check_whole_repair("generated", file));
 }
 
 /// Returns a first draft with a store, a handler, little load and no guards, whose review takes a fraction of a second.
@@ -222,7 +222,7 @@ fn small_draft(case: u64) -> Json {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_repair_of_a_small_draft_keeps_its_world_and_is_final() {
-    for_a_sample_of_searches(8, small_draft, |file| check_whole_repair("small", file));
+    for_a_sample(8, small_draft, |file| check_whole_repair("small", file));
 }
 
 #[test]
@@ -244,7 +244,7 @@ fn availability_under_delay(file: &Json, callee: &str, delay: &str) -> f64 {
 #[test]
 #[ignore = "long searches: use .ci/run full"]
 fn a_remedy_that_adds_a_guard_rides_out_a_late_callee_if_the_original_does() {
-    for_a_sample_of_searches(4, small_draft, |draft| {
+    for_a_sample(4, small_draft, |draft| {
         let callee = if draft["services"]["jobs"].is_null() { "db" } else { "jobs" };
         let mut file = draft.clone();
         file["clients"]["users"]["arrivals"]["poisson"] = json!("45/s");

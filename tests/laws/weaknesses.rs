@@ -15,7 +15,7 @@ use partita_scenario::settings::design::{Concern, FlowSelector};
 use partita_scenario::{Registry, duration, per_second};
 use serde_json::{Value as Json, json};
 
-use super::cases::{for_a_sample_of_searches, for_pairs};
+use super::cases::{for_a_sample, for_pairs};
 use super::{add_fault, duration_millis, generator, healthy, members};
 use crate::support::reviews::{ids, review};
 use crate::support::{document, read, run_file};
@@ -91,7 +91,7 @@ fn assert_all_runs_valid(review: &Review) {
 #[ignore = "long searches: use .ci/run full"]
 fn weaknesses_are_refuted_scenarios_that_no_idle_service_or_duration_changes() {
     let (cases, found) = (AtomicU64::new(0), AtomicU64::new(0));
-    for_a_sample_of_searches(16, design, |file| {
+    for_a_sample(16, design, |file| {
         let plain = review(file);
         assert_all_runs_valid(&plain);
 
@@ -232,7 +232,7 @@ fn a_pass_depends_neither_on_the_length_of_a_fault_nor_on_the_scale_of_time() {
         a_longer_fault_refutes_no_pass(file, &plain) | slower_timers_hide_no_weakness(file, &plain)
     };
     for_pairs(law);
-    for_a_sample_of_searches(32, design, law);
+    for_a_sample(32, design, law);
 }
 
 #[test]
@@ -268,5 +268,5 @@ fn a_settled_design_that_a_run_refutes_fails_its_review() {
         true
     };
     for_pairs(law);
-    for_a_sample_of_searches(16, |case| small_systems(case).next().expect("endless cases"), law);
+    for_a_sample(16, |case| small_systems(case).next().expect("endless cases"), law);
 }
