@@ -34,7 +34,7 @@ fn rows() -> Vec<Row> {
     });
     let worker = |from| json!({ "handler": { "from": from, "steps": [{ "wait": "15ms" }] } });
     let queue = json!({ "api": { "queue": { "replies": "notified" } }, "worker": worker(json!({ "queue": "api", "at_once": 1 })) });
-    let topic = json!({ "api": { "topic": { "partitions": 1 } }, "worker": worker(json!({ "topic": "api", "group": "all" })) });
+    let topic = json!({ "api": { "topic": { "partitions": 1 } }, "worker": worker(json!({ "topic": "api", "group": "all", "commit_every": "0s" })) });
 
     let patient = json!({ "timeout": "30s" });
     let retrying = json!({ "guards": [{ "retry": { "attempts": 2, "backoff": { "initial": "1ms" } } }] });

@@ -32,9 +32,10 @@ fn without_own_requests(file: &Json) -> Json {
     file
 }
 
-/// Whether `busy` has observed a part of the run, which is then busier than the whole.
+/// Whether `busy` may have observed a part of the run, which is then busier than the whole. A doubt replaces those words.
 fn is_of_stretch(check: &Check) -> bool {
-    check.explanation.contains("busiest stretch")
+    check.name.starts_with("busy")
+        && ["busiest stretch", "The verdict depends on"].iter().any(|it| check.explanation.contains(it))
 }
 
 #[test]

@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 use crate::support::{files_with_extension, relative_name, root, text_of};
 
 /// The files whose assertions need all of their many runs.
-const ONLY_SLOW: [&str; 42] = [
+const ONLY_SLOW: [&str; 44] = [
     "tests/checks/isolation.rs",
     "tests/cli/calls.rs",
     "tests/cli/courses.rs",
+    "tests/cli/hunt_without_faults.rs",
     "tests/cli/long_runs.rs",
     "tests/cli/repairs/origins.rs",
     "tests/cli/repairs/own_kind.rs",
@@ -27,6 +28,7 @@ const ONLY_SLOW: [&str; 42] = [
     "tests/explore/weaknesses/redundancy.rs",
     "tests/laws/blame.rs",
     "tests/laws/bounds.rs",
+    "tests/laws/dilution.rs",
     "tests/laws/expectations.rs",
     "tests/laws/guards.rs",
     "tests/laws/hunting.rs",

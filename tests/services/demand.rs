@@ -151,7 +151,9 @@ fn an_operation_that_waits_for_longer_than_the_limit_is_late() {
 #[test]
 fn operations_that_have_just_begun_to_wait_refute_nothing() {
     // An operation takes 10.02 ms, so the last one is still waiting at the end.
-    let parts = parts(&json!({ "sessions": 1 }), &json!([]), &available(None, "99%"));
+    let rates = json!([{ "at": "0s", "rate": "100/s" }, { "at": "9.999s", "rate": "0/s" }]);
+    let client = json!({ "sessions": 1, "arrivals": { "schedule": { "rates": rates, "spacing": "constant" } } });
+    let parts = parts(&client, &json!([]), &available(None, "99%"));
     let run = run(&working("8020us"), &parts);
     assert_eq!(run.verdict, Verdict::Holds);
     assert_eq!(account(&run), (999, vec![("no_session".to_owned(), 1, false)]));

@@ -16,6 +16,14 @@ fn with_jobs(rate: &str, duration: &str, services: Json, expectations: Json) -> 
     })
 }
 
+/// Like [`with_jobs`], for a burst of ten seconds. A schedule ends it, so it is no overload.
+fn with_burst(rate: &str, services: Json, expectations: Json) -> Json {
+    let mut file = with_jobs(rate, "10s", services, expectations);
+    let rates = json!([{ "at": "0s", "rate": rate }, { "at": "9.999s", "rate": "0/s" }]);
+    file["clients"]["app"]["arrivals"] = json!({ "schedule": { "rates": rates, "spacing": "constant" } });
+    file
+}
+
 fn worker(at_once: u32, steps: Json) -> Json {
     json!({ "handler": { "from": { "queue": "jobs", "at_once": at_once }, "steps": steps } })
 }
@@ -35,8 +43,7 @@ fn an_autoscaler_adds_workers_after_the_load() {
     workers["handler"]["replicas"] = json!(10);
     workers["scale"] = json!({ "min": 1, "target": { "messages": 5 } });
     let services = json!({ "jobs": { "queue": { "visibility_timeout": "1m" } }, "workers": workers });
-    let run =
-        run_file(&with_jobs("20/s", "10s", services, json!([{ "of": "jobs", "waited": { "at_most": "5m" } }])), 1);
+    let run = run_file(&with_burst("20/s", services, json!([{ "of": "jobs", "waited": { "at_most": "5m" } }])), 1);
 
     // One worker needs 1,000 s for the 200 jobs, and ten need 100 s.
     assert_eq!(run.verdict, Verdict::Holds);
@@ -190,7 +197,7 @@ fn a_write_that_two_of_its_destinations_lack_counts_once() {
 #[test]
 fn work_beyond_an_hour_is_named_with_a_way_to_follow_it() {
     let services = json!({ "jobs": { "queue": { "visibility_timeout": "2m" } }, "workers": worker(1, json!([{ "wait": "1m" }])) });
-    let mut file = with_jobs("9/s", "10s", services, json!([{ "of": "jobs", "waited": { "at_most": "2h" } }]));
+    let mut file = with_burst("9/s", services, json!([{ "of": "jobs", "waited": { "at_most": "2h" } }]));
 
     let run = run_file(&file, 1);
     assert_eq!(run.verdict, Verdict::Inconclusive);

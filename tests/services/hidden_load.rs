@@ -154,7 +154,8 @@ fn busy_judges_each_replica_and_a_mean_names_those_above_the_limit() {
 #[test]
 fn an_idle_end_does_not_dilute_busy_into_a_pass() {
     let log = json!({ "log": { "times": "0 100 200 300 400 500 600 700 800 900", "unit": "ms" } });
-    let rates = [("0s", "10/s"), ("1s", "0/s"), ("6s", "10/s")].map(|(at, rate)| json!({ "at": at, "rate": rate }));
+    let rates = [("0s", "10/s"), ("1s", "0/s"), ("6s", "10/s"), ("7s", "0/s")]
+        .map(|(at, rate)| json!({ "at": at, "rate": rate }));
     let client = |calls, arrivals| json!({ "calls": calls, "arrivals": arrivals, "operations": { "read": 1 } });
     let cases = [("10%", None), ("50%", Some(Verdict::Inconclusive)), ("85%", Some(Verdict::Holds))];
 

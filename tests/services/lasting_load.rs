@@ -129,7 +129,7 @@ fn a_fault_without_an_end_hides_no_overload() {
     let surge = |more| json!({ "surge": extended(json!({ "where": ["app"], "factor": 1.5, "at": "5s" }), &more) });
 
     for fault in [crash, surge] {
-        assert_doubt(&run("215/s", fault(json!({}))), "overload", &["the cores of \"api\""]);
+        assert_doubt(&run("215/s", fault(json!({}))), "overload", &["need 10", "the cores of"]);
         assert_eq!(run("215/s", fault(json!({ "for": "20s" }))).verdict, Verdict::Holds);
         assert_eq!(run("170/s", fault(json!({}))).verdict, Verdict::Holds);
     }
@@ -159,7 +159,7 @@ fn a_standby_that_falls_behind_is_a_doubt_for_its_lag() {
 
     let lag = json!({ "of": "api", "figure": { "name": "replication_lag", "at_most": "1s" } });
     assert_doubt(&run("204/s", "15s", &lag), "overload", &["need 102%", "`apply`"]);
-    assert_refuted(&run("204/s", "80s", &lag), "1");
+    assert_refuted(&run("204/s", "80s", &lag), "replication_lag is 1.6");
     assert_eq!(run("190/s", "15s", &lag).verdict, Verdict::Holds);
     assert_eq!(run("204/s", "15s", &json!({ "availability": { "at_least": "99%" } })).verdict, Verdict::Holds);
 
@@ -203,7 +203,7 @@ fn a_heavier_load_after_the_duration_is_a_doubt() {
 
     let mut ramp = schedule(&[("0s", "0.5/s"), ("400s", "1.5/s")]);
     ramp["arrivals"]["schedule"]["between"] = json!("linear");
-    assert_doubt(&run(&ramp, "200s"), "unsent_load", &["from 200s on"]);
+    assert_doubt(&run(&ramp, "200s"), "unsent_load", &["the load of \"app\""]);
     assert_eq!(run(&ramp, "400s").verdict, Verdict::Holds);
 }
 

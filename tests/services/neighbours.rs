@@ -63,7 +63,7 @@ fn the_waits_of_a_worker_list_those_at_its_source() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_waits_of_a_queue_list_those_at_its_worker() {
-    for (work, expected) in [("5ms", &[][..]), ("50ms", &["waited_elsewhere"])] {
+    for (work, expected) in [("5ms", &[][..]), ("50ms", &["waited_elsewhere", "overload"])] {
         let mut services = worker_behind("queue");
         services["w"]["handler"] = json!({
             "replicas": 1, "steps": [{ "wait": work }, { "call": "db" }], "max_concurrent": 1,

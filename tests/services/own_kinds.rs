@@ -310,6 +310,8 @@ fn own_kinds_get_the_same_verdicts() {
         file["hypothesis"] = json!({ "always": always });
         file
     };
+    let hits = |at_least| json!({ "of": "m", "hits": { "at_least": at_least } });
+
     // Another client writes to the store, and the cache keeps the first value: 19 of the 20 reads are hits.
     let stale = |it: Kinds| {
         let mut file =
@@ -317,13 +319,17 @@ fn own_kinds_get_the_same_verdicts() {
         file["clients"]["w"] =
             json!({ "calls": "db", "arrivals": { "constant": "5/s" }, "operations": { "write": 1 } });
         file["clients"]["c"]["keys"] = json!("single");
-        let hits = |at_least| json!({ "of": "m", "hits": { "at_least": at_least } });
-        expecting(file, json!([hits("90%"), hits("99%"), { "of": "c", "age": { "at_most": "1s" } }]))
+        expecting(file, json!([hits("90%"), { "of": "c", "age": { "at_most": "1s" } }]))
     };
-    assert_eq!(
-        verdicts(&stale),
-        [Verdict::Holds, Verdict::Refuted(Class::Availability), Verdict::Refuted(Class::Safety)]
-    );
+    assert_eq!(verdicts(&stale), [Verdict::Holds, Verdict::Refuted(Class::Safety)]);
+
+    // Only a built-in cache says that a miss was its first read of an object.
+    for (kinds, expected) in
+        [(Kinds::BuiltIn, Verdict::Inconclusive), (Kinds::Own, Verdict::Refuted(Class::Availability))]
+    {
+        let file = expecting(stale(kinds), json!([hits("99%")]));
+        assert_eq!(support::run(&read(&file).expect("valid"), 1).verdict, expected);
+    }
     let queued = |version: u32| {
         move |it: Kinds| {
             let steps = json!([{ "call": "gate", "version": version }]);

@@ -109,7 +109,10 @@ fn a_pivot_that_was_applied_commits_the_saga() {
         &shop(json!([{ "call": "a", "undo": {} }, { "call": "b", "undo": { "pivot": true } }, "fail"])),
         &one_order(),
     );
-    assert_eq!((compensated_at(&run), run.verdict), (vec!["b"], Verdict::Holds));
+    assert_eq!((compensated_at(&run), run.verdict), (vec!["b"], Verdict::Inconclusive));
+
+    // The stores agree, but the only order has failed.
+    assert_says(&check(&run, "agree").explanation, &["depends on the operation `append`", "never answered"]);
 }
 
 /// Without its tombstone, `raft` recognises the redelivered charge as done although it was refunded.

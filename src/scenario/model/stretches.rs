@@ -2,20 +2,17 @@
 //! about the same stretches, so no check has to know how a load is spelt. Faults cut no stretch.
 
 mod listed;
+mod stretch;
 
 use partita_check::Interval;
 use partita_kernel::{Arrange, Sampler, Span, SplitMix64, Time};
 use partita_load::{ArrivalSchedule, Arrivals, Generated, RateSchedule, RequestLog, Workload};
 
 pub(super) use self::listed::dispersion;
+use self::stretch::TRICKLE;
+pub(crate) use self::stretch::{FEWEST_REQUESTS, Stretch, seconds};
 use crate::model::hypothesis::Clause;
 use crate::model::scenario::{ClientSpec, Scenario};
-
-/// A stretch with fewer requests is not judged by itself.
-pub(crate) const FEWEST_REQUESTS: f64 = 100.0;
-
-/// A rate below this share of another one is a trickle beside it.
-const TRICKLE: f64 = 0.1;
 
 /// A rate defines the load of a run if this share of all requests arrives at least as fast. A short spike does not.
 const SHARE_OF_LOAD: f64 = 0.1;
@@ -28,45 +25,6 @@ const MOST_REPEATED: usize = 10_000;
 
 /// The answers decide the rate of a closed loop. This latency stands in for them.
 const NOMINAL_LATENCY: Span = Span::from_millis(100);
-
-/// A time in which requests arrive at about one rate.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Stretch {
-    pub(crate) interval: Interval,
-    /// The requests per second.
-    pub(crate) rate: f64,
-    /// The variance of the number of requests, per request: 0 for a written rate or an even log, and 1 for a log of random arrivals.
-    pub(crate) dispersion: f64,
-}
-
-impl Stretch {
-    const fn written(start: Time, end: Time, rate: f64) -> Self {
-        Self { interval: Interval { start, end }, rate, dispersion: 0.0 }
-    }
-
-    pub(crate) fn requests(&self) -> f64 {
-        self.rate * seconds(self.interval.length())
-    }
-
-    /// Returns the stretch that has this one and the one after it.
-    pub(crate) fn joined(&self, next: &Self) -> Self {
-        let interval = Interval { start: self.interval.start, end: next.interval.end };
-        let requests = self.requests() + next.requests();
-        let variance = self.dispersion * self.requests() + next.dispersion * next.requests();
-        Self { interval, rate: requests / seconds(interval.length()), dispersion: variance / requests }
-    }
-
-    /// Whether another stretch has a rate that differs by more than a quarter, and by more than chance.
-    fn differs_from(&self, other: &Self) -> bool {
-        let variance = |it: &Self| it.dispersion * it.rate * it.rate / it.requests();
-        let noise = (variance(self) + variance(other)).sqrt();
-        (self.rate - other.rate).abs() > self.rate.min(other.rate) / 4.0 + 3.0 * noise
-    }
-}
-
-pub(crate) fn seconds(span: Span) -> f64 {
-    span.as_nanos() as f64 / 1e9
-}
 
 /// The stretches of each client, in order. There is none for a silence.
 #[derive(Clone, Default)]

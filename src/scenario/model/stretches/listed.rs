@@ -6,7 +6,7 @@ use std::ops::Range;
 use partita_check::Interval;
 use partita_kernel::{Span, Time};
 
-use super::{FEWEST_REQUESTS, Stretch, TRICKLE, seconds};
+use super::stretch::{FEWEST_REQUESTS, Stretch, TRICKLE, seconds};
 
 const USUAL_LENGTH: Span = Span::from_secs(10);
 
