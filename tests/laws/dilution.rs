@@ -99,7 +99,8 @@ fn missed_limit(row: &Row, spelling: Spelling) -> Json {
         }
         Measure::Share(share) => json!(format!("{:.3}%", 100.0 * margin * share as f64 / BILLION as f64)),
         Measure::Ratio(ratio) => json!((1e3 + 1e3 * margin * (ratio as f64 / BILLION as f64 - 1.0)).floor() / 1e3),
-        Measure::Count(count) => json!((margin * count as f64) as u64),
+        // The lag of a group includes its current batch, whose size depends on when the load begins.
+        Measure::Count(count) => json!((0.8 * margin * count as f64) as u64),
         Measure::Duration(span) => json!(format!("{}ns", (margin * span.as_nanos() as f64) as u64)),
         Measure::Never => panic!("each row measures something"),
     }

@@ -151,7 +151,7 @@ fn an_optional_service_that_is_out_for_good_is_no_overload() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_standby_that_falls_behind_is_a_doubt_for_its_lag() {
-    let services = json!({ "api": { "primary_replica": { "apply": "5ms" } } });
+    let services = json!({ "api": { "primary_replica": { "apply": "5ms" }, "host": { "cores": 2 } } });
     let run = |rate, duration, expectation: &Json| {
         let client = json!({ "arrivals": { "constant": rate }, "operations": { "write": 1 } });
         judged(&services, &client, duration, expectation)

@@ -21,6 +21,9 @@ use crate::run::load_samples::{Resource, Sample, Series};
 /// A system sheds its excess if it refuses or drops at least this share of its requests.
 const LEAST_SHED: f64 = 0.002;
 
+/// Fewer failures do not show whether they are spread evenly over a time.
+const FEWEST_ABANDONED: f64 = 5.0;
+
 /// A single replica is tested more strictly than its whole service, which has shown no overload in most cases.
 const WEIGHT_OF_REPLICA: usize = 4;
 
@@ -163,7 +166,7 @@ impl FinishedRun<'_> {
             let is_growing = load.is_unchanged && clear_growth(&batches, tests).is_some();
             if full.is_some() || is_growing {
                 overload.demand = full.map(|it| (it.rate, it.share));
-                overload.excess = self.excess(series, &overload.clients, is_growing.then_some(overload.growth.0));
+                overload.excess = self.excess(series, &overload.clients, overload.growth.0 as f64, is_growing);
                 if is_growing { growing.push(overload) } else { steady.push(overload) }
             }
         }
@@ -299,8 +302,8 @@ impl FinishedRun<'_> {
         if JOBS_PER_WINDOW * each > seconds(window.length()) { each } else { 0.0 }
     }
 
-    /// Returns the fate of the excess of some clients. `growth` is the gain of a backlog that still grows.
-    fn excess(&self, series: &Series, clients: &[usize], growth: Option<u64>) -> Excess {
+    /// Returns the fate of the excess of some clients, at a resource whose backlog has gained this many requests.
+    fn excess(&self, series: &Series, clients: &[usize], gained: f64, is_growing: bool) -> Excess {
         let [first, middle, last] =
             [0, series.samples.len() / 2, series.samples.len() - 1].map(|it| &series.samples[it]);
         let is_unserved = |it: &&Operation| !it.outcome.is_answered() || it.is_degraded();
@@ -312,16 +315,18 @@ impl FinishedRun<'_> {
         let recent = due.filter(|&due| due >= middle.at).count() as f64;
 
         // Under first come, first served, no request fails at first, and all fail in the end.
-        if let Some(growth) = growth {
-            let is_steady = (0.35..0.65).contains(&(recent / unserved));
-            let is_abandoned = is_steady && (0.8..1.25).contains(&(unserved / growth as f64));
-            return if is_abandoned { Excess::IsAbandoned } else { Excess::Waits };
+        let is_steady = (recent / unserved - 0.5).abs() <= (0.15 + 1.0 / unserved.sqrt()).min(0.4);
+        let equals_backlog = (unserved - gained).abs() <= 0.2 * gained + 2.0 * gained.sqrt();
+        let is_abandoned = is_steady && equals_backlog && unserved >= FEWEST_ABANDONED.max(gained / 2.0);
+        let unshed = if is_abandoned { Excess::IsAbandoned } else { Excess::Waits };
+        if is_growing {
+            return unshed;
         }
 
         let (failed_after_work, dropped) = self.failures_behind(clients, series.since);
         let refused = if recent > 0.0 { unserved - failed_after_work as f64 } else { 0.0 };
         let requests: u64 = clients.iter().map(|&client| last.arrivals[client] - first.arrivals[client]).sum();
-        if refused.max(dropped as f64) > LEAST_SHED * requests as f64 { Excess::IsShed } else { Excess::Waits }
+        if refused.max(dropped as f64) > LEAST_SHED * requests as f64 { Excess::IsShed } else { unshed }
     }
 
     /// Counts two kinds of failures at the services behind some clients: the requests that have failed although their work was done,
