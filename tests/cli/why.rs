@@ -308,3 +308,17 @@ fn an_own_kind_has_candidates_and_a_rare_failure_is_not_mended_by_luck() {
     assert!(found["seeds"]["failing"] == 10 && found["seeds"]["count"].as_u64() > Some(20), "{found:#}");
     assert_eq!(found["remedies"][0]["holding"], found["seeds"]["count"]);
 }
+
+/// Three replicas serve 300 of 304 requests a second, which a run of 20 s does not show yet.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_capacity_just_below_the_load_is_no_remedy() {
+    let file = json!({
+        "duration": "20s", "services": { "api": { "handler": { "replicas": 2, "steps": [{ "work": "10ms" }] } } },
+        "clients": { "app": { "calls": "api", "arrivals": { "constant": "304/s" }, "operations": { "read": 1 } } },
+        "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }] },
+    });
+    let mut remedies = edits(&search("one-more-replica", file, "")["remedies"]);
+    remedies.retain(|edit| edit.contains("replicas"));
+    assert_eq!(remedies, ["/services/api/handler/replicas=4"]);
+}
